@@ -2,6 +2,7 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/messages.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/process.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -34,7 +35,6 @@ struct DumpFlags {
 
 constexpr std::size_t file_bytes_max = std::size_t{4} << 30;
 constexpr std::size_t batch_content_max = std::size_t{256} << 20;
-constexpr std::string_view metadata_partition = "__cluster_metadata-0";
 
 // Types of KRaft's control records. The record key has a version and the type.
 struct ControlType {
@@ -107,7 +107,7 @@ bool is_metadata_log(const fs::path& path) {
     const fs::path directory = fs::absolute(path, error).parent_path();
     const std::string extension = path.extension().string();
     return ((extension == ".log" || extension == ".checkpoint") &&
-            directory.filename() == metadata_partition) ||
+            directory.filename() == metadata_partition_name) ||
            path.filename() == metadata::bootstrap_file_name;
 }
 

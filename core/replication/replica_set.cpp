@@ -420,7 +420,7 @@ void ReplicaSet::opened_one() {
 void ReplicaSet::discard_old_folders() {
     if (options_.opened == nullptr) return;
     for (const storage::FoundPartition& found : options_.opened->partitions) {
-        if (found.name.topic == metadata::metadata_topic) continue;
+        if (found.name.topic == metadata_topic) continue;
         const Topic* topic = image_->find_topic(found.name.topic);
         const PartitionId id{topic == nullptr ? Uuid{} : topic->id, found.name.index};
         if (reactor_of(id, runtime_.reactor_count) != runtime_.reactor) continue;

@@ -1,5 +1,6 @@
 #include "core/storage/log_directories.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "core/storage/atomic_file.hpp"
 
 #include <fmt/format.h>
@@ -207,7 +208,7 @@ void LogDirectories::merge() {
                 return other.second.topic_id == found.topic_id && !are_unfinished;
             });
             if (same != end) return fail(found.path, same->second.path + duplicate_text);
-            if (index > 0 && found.name.topic == "__cluster_metadata")
+            if (index > 0 && found.name.topic == metadata_topic)
                 return fail(found.path,
                             "the metadata log must be in metadata.log.dir, or else in the first of "
                             "log.dirs; move it there with its meta.properties");

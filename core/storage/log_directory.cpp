@@ -1,6 +1,7 @@
 #include "core/storage/log_directory.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/report.hpp"
@@ -396,7 +397,7 @@ void LogDirectory::State::read_next_topic_id() {
 void LogDirectory::State::check_topic_id(const Content& file) {
     if (opening_->how.writers == Writers::unchecked) return take_topic_id(file, {});
     const FoundPartition& found = opening_->result.partitions[opening_->next_partition];
-    if (file && found.name.topic == "__cluster_metadata")
+    if (file && found.name.topic == metadata_topic)
         return take_topic_id(file, found.is_foreign ? Uuid() : metadata_topic_id);
     read_file(fmt::format("{}/{}", found.path, seal_file_name),
               [this, file](const Expected<Content, IoError>& text) {
@@ -407,7 +408,7 @@ void LogDirectory::State::check_topic_id(const Content& file) {
 
 void LogDirectory::State::take_topic_id(const Content& file, const Uuid& sealed) {
     FoundPartition& found = opening_->result.partitions[opening_->next_partition];
-    if (!file && sealed.is_zero() && found.name.topic != "__cluster_metadata")
+    if (!file && sealed.is_zero() && found.name.topic != metadata_topic)
         return check_is_partition(found.path);
     const TopicIdVerdict verdict = judge_topic_id(file, sealed);
     found.topic_id = verdict.topic_id;

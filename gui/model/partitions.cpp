@@ -1,5 +1,6 @@
 #include "gui/model/partitions.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "gui/model/objects.hpp"
 #include "gui/model/text/language.hpp"
 
@@ -42,7 +43,7 @@ Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus
             log->name != first,
             is_internal,
             is_internal ? log->log_end == Offset(0) : !used_topics.contains(log->name.topic),
-            log->name.topic == "__cluster_metadata");
+            log->name.topic == metadata_topic);
     });
     return logs;
 }

@@ -1,5 +1,6 @@
 #include "gui/scene/quorum_layout.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/scene/map/marks.hpp"
 #include "gui/scene/space_time/election_marks.hpp"
@@ -109,7 +110,7 @@ private:
     }
 
     const ReplicaPicture* log(NodeId id) const {
-        const trace::ReplicaKey key{{"__cluster_metadata", PartitionIndex(0)}, id};
+        const trace::ReplicaKey key{{std::string(metadata_topic), PartitionIndex(0)}, id};
         const auto found = view_.now.replicas->find(key);
         return found == view_.now.replicas->end() ? nullptr : &*found->second;
     }

@@ -23,7 +23,7 @@ public:
         if (const auto* const batch = kind.as<trace::kinds::BatchAppended>()) {
             // Voters that have lost their logs use an epoch twice, so the offset at which a log
             // diverges can lie inside one of its batches.
-            if (gap && batch->topic == metadata::metadata_topic)
+            if (gap && batch->topic == metadata_topic)
                 gap->excuse = excuse_for(promises_.why_not_promised(property::log_matching));
             report_(property::log_contiguous, gap);
         }

@@ -61,7 +61,7 @@ QuorumChecks::QuorumChecks(ScenarioCluster& cluster, History& history, Reporter 
       raft_(cluster.world(),
             history.promises(),
             {.voters = cluster.controllers(),
-             .folder = fmt::format("data/{}-0", metadata::metadata_topic),
+             .folder = fmt::format("data/{}", metadata_partition_name),
              .state_of =
                  [this](NodeId node) {
                      metadata::Service* const service = cluster_.metadata(node);
@@ -91,7 +91,7 @@ void QuorumChecks::see(NodeId node, const trace::AnyKind& kind) {
 }
 
 void QuorumChecks::see_batch(NodeId node, const kinds::BatchAppended& batch) {
-    if (batch.topic != metadata::metadata_topic) return;
+    if (batch.topic != metadata_topic) return;
     const auto trespass =
         exclusion_.see_batch(node, batch.leader_epoch, batch.base, batch.is_control);
     if (trespass || !batch.is_control) report_(property::controller_exclusion, trespass);
@@ -116,7 +116,7 @@ void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
 void QuorumChecks::conclude() {
     raft_.conclude();
     // A voter that refuses its damaged log has an empty image, but has removed nothing.
-    const TopicPartition log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+    const TopicPartition log{std::string(metadata_topic), PartitionIndex(0)};
     if (history_.promises().of(log).outage) return;
     for (const std::string& name : cluster_.controllers()) {
         metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));

@@ -221,7 +221,7 @@ bool RaftChecks::has_common_leader() {
 void RaftChecks::conclude() {
     const auto note = [this](const std::optional<std::string>& text) {
         if (!text) return report_.compared(property::eventual_leader);
-        const TopicPartition log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+        const TopicPartition log{std::string(metadata_topic), PartitionIndex(0)};
         report_(property::eventual_leader,
                 Evidence{.text = *text, .excuse = excuse_for(promises_.of(log).outage)});
     };

@@ -119,7 +119,7 @@ void StorageChecks::see_start(NodeId node) {
         const Found found{&partition, &replica};
         // A failed directory keeps the folder of a deleted topic, with its line in the checkpoint.
         const Uuid topic_id = topic_id_in(disk, folder(found)).value_or(partition.topic_id);
-        if (topic_id != partition.topic_id && name.topic != metadata::metadata_topic) continue;
+        if (topic_id != partition.topic_id && name.topic != metadata_topic) continue;
         const Offset point = saved_offset(disk, "recovery-point", name, topic_id);
         if (point > replica.synced_max &&
             !bases_in(disk, folder(found), SegmentFile::log).empty()) {

@@ -31,9 +31,8 @@ Evidence TransactionChecks::evidence_in(const Partition& where,
     }
     auto loss = promises.damage(where.name);
     if (!loss) {
-        loss = owner != nullptr
-                   ? promises.damage(owner->coordinator_log)
-                   : promises.topic_damage(std::string(coordinator::transaction_topic));
+        loss = owner != nullptr ? promises.damage(owner->coordinator_log)
+                                : promises.topic_damage(transaction_topic);
     }
     if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
     evidence.excuse = loss || owner == nullptr ? excuse_for(loss) : owner->excuse;
@@ -160,14 +159,14 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
 }
 
 void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset to) {
-    if (where.name.topic == metadata::metadata_topic) return;
+    if (where.name.topic == metadata_topic) return;
     where.replicas[node].high_watermark = to;
     if (!history_.has_transactions()) return;  // a step may add the first
     const auto found = model_.find(node, where.name.topic, where.name.partition);
     if (!found) return;
     for (const CommittedBatch& batch : found.partition->records.from(where.read_end)) {
         where.read_end = batch.facts.last_offset + 1;
-        if (where.name.topic == coordinator::transaction_topic) see_states(where, batch);
+        if (where.name.topic == transaction_topic) see_states(where, batch);
         if (batch.facts.marker) see_marker(where, batch.facts, found.partition->records);
         if (batch.facts.is_transactional && !batch.facts.is_control) see_batch(where, batch.facts);
     }
@@ -329,7 +328,7 @@ std::vector<TransactionChecks::Unfinished> TransactionChecks::unfinished() const
             add(evidence_in(one, no_producer_id, text), outage, true);
         }
     }
-    const auto loss = promises.topic_damage(std::string(coordinator::transaction_topic));
+    const auto loss = promises.topic_damage(transaction_topic);
     for (const auto& [id, producer] : producers_) {
         if (const auto text = no_hanging_transaction(producer))
             add({.text = *text}, loss ? loss : outage_of(producer), is_due(id, producer.number));

@@ -23,7 +23,7 @@ namespace glasslog::sim {
 namespace {
 
 bool is_of_quorum(const std::string& path) {
-    return path.find(metadata::metadata_topic) != std::string::npos;
+    return path.find(metadata_topic) != std::string::npos;
 }
 
 // The default replication factors of the internal topics follow the number of brokers. An added

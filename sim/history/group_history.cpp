@@ -1,6 +1,7 @@
 #include "sim/history/group_history.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
 #include "core/trace/kinds/transaction.hpp"
 #include "sim/faults/fault_kind.hpp"
@@ -12,8 +13,6 @@ namespace glasslog::sim {
 namespace {
 
 namespace kinds = trace::kinds;
-
-constexpr std::string_view group_offsets_topic = "__consumer_offsets";
 
 bool is_clock_fault(const kinds::FaultInjected& fault) {
     const FaultKind* const kind = find_fault_kind(fault.name);
@@ -46,7 +45,7 @@ void GroupHistory::add_application(NodeId node,
                                    PartitionIndex offsets_partition) {
     const auto& work = std::get<MemberLoad>(load.work);
     GroupRecord& group = groups_[work.group];
-    group.offsets_partition = {std::string(group_offsets_topic), offsets_partition};
+    group.offsets_partition = {std::string(offsets_topic), offsets_partition};
     group.rebalance_timeout_min = std::min(group.rebalance_timeout_min, work.poll_interval_max);
     ApplicationView& added = group.applications[node];
     added.name = load.client;
@@ -128,7 +127,7 @@ bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
 bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
     return kind.match(
         [&](const kinds::LeaderChanged& e) {
-            if (e.topic != group_offsets_topic) return;
+            if (e.topic != offsets_topic) return;
             Epochs& epochs = epochs_[{node, e.partition}];
             if (std::exchange(epochs.seen, e.leader_epoch) != e.leader_epoch)
                 epochs.markers.clear();
@@ -228,13 +227,13 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
 void GroupHistory::follow_markers(NodeId node, const trace::AnyKind& kind) {
     kind.match(
         [&](const kinds::MarkerAppended& e) {
-            if (e.topic != group_offsets_topic) return;
+            if (e.topic != offsets_topic) return;
             const auto found = epochs_.find({node, e.partition});
             if (found != epochs_.end() && found->second.led == found->second.seen)
                 found->second.markers[e.offset] = e.producer_id;
         },
         [&](const kinds::HighWatermarkMoved& e) {
-            if (e.topic != group_offsets_topic) return;
+            if (e.topic != offsets_topic) return;
             const auto found = epochs_.find({node, e.partition});
             if (found == epochs_.end()) return;
             auto& markers = found->second.markers;

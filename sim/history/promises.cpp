@@ -187,8 +187,8 @@ std::optional<LossReason> Promises::damage(const TopicPartition& partition) cons
     return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
 }
 
-std::optional<LossReason> Promises::topic_damage(const std::string& topic) const {
-    for (auto at = partitions_.lower_bound({topic, PartitionIndex(0)});
+std::optional<LossReason> Promises::topic_damage(std::string_view topic) const {
+    for (auto at = partitions_.lower_bound({std::string(topic), PartitionIndex(0)});
          at != partitions_.end() && at->first.topic == topic;
          ++at) {
         if (const auto reason = damage(at->first)) return reason;
@@ -213,8 +213,8 @@ std::optional<LossReason> Promises::any_outage() const {
 std::optional<LossReason> Promises::cluster_outage() const {
     for (const auto& [partition, fate] : partitions_) {
         const auto reason = why_unavailable(partition);
-        const bool is_needed_by_all = partition.topic == metadata::metadata_topic ||
-                                      partition.topic == metadata::remote_log_metadata_topic;
+        const bool is_needed_by_all =
+            partition.topic == metadata_topic || partition.topic == remote_log_metadata_topic;
         if (reason && is_needed_by_all) return reason;
     }
     return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;

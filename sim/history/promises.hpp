@@ -175,7 +175,7 @@ public:
     std::optional<LossReason> damage(const TopicPartition& partition) const;
 
     // Like damage(), for any partition of the topic.
-    std::optional<LossReason> topic_damage(const std::string& topic) const;
+    std::optional<LossReason> topic_damage(std::string_view topic) const;
 
     // Says why the partition may stay unavailable after all faults are healed.
     std::optional<LossReason> why_unavailable(const TopicPartition& partition) const;

@@ -1,5 +1,6 @@
 #include "sim/history/share_history.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "sim/specification/groups.hpp"
 #include "sim/specification/transactions.hpp"
 
@@ -270,8 +271,8 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
 
 // The group coordinator knows which partitions have a state, and creates a new one for the others.
 std::optional<LossReason> ShareHistory::state_loss() const {
-    const auto loss = history_.promises().topic_damage("__share_group_state");
-    return loss ? loss : history_.promises().topic_damage("__consumer_offsets");
+    const auto loss = history_.promises().topic_damage(share_state_topic);
+    return loss ? loss : history_.promises().topic_damage(offsets_topic);
 }
 
 void ShareHistory::note(const Property& property,

@@ -3,6 +3,7 @@
 // How steps change the set-up of a scenario: its brokers, topics, loads and settings. The parser
 // and the run use the same rules. See docs/reference/scenario-workshop.md.
 
+#include "core/base/internal_topics.hpp"
 #include "core/base/text/wording.hpp"
 #include "sim/language/scenario.hpp"
 
@@ -12,8 +13,6 @@
 #include <vector>
 
 namespace glasslog::sim {
-
-inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
 // Says why the step does not fit the set-up, for example because it names a removed broker.
 std::optional<Wording> setup_conflict(const Scenario& setup, const Step& step);

@@ -1,5 +1,6 @@
 #include "sim/properties/guests.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/specification/catalogue.hpp"
@@ -308,7 +309,7 @@ void check_guest_commits(const History& history, const std::string& group, const
         report.compared(property::at_least_once, commits.highest - start, partition.text());
         const auto gap = first_unfetched(promises, partition, ranges, start, commits.highest);
         if (!gap) continue;
-        std::string excuse = excuse_for(loss ? loss : promises.topic_damage("__consumer_offsets"));
+        std::string excuse = excuse_for(loss ? loss : promises.topic_damage(offsets_topic));
         if (excuse.empty() && *gap < commits.first)
             excuse = "the group had no offset yet, so auto.offset.reset has chosen one";
         // A consumer may seek, and commit any offset. But a broker must begin where it is asked to.

@@ -19,8 +19,7 @@ std::optional<FilePlace> place_of_folder(const std::string& folder) {
     const auto parsed = storage::parse_partition_directory_name(last_name_of(folder));
     if (!parsed) return FilePlace::log_directory;
     if (parsed->kind != storage::DirectoryKind::partition) return std::nullopt;
-    return parsed->name.topic == metadata::metadata_topic ? FilePlace::quorum
-                                                          : FilePlace::partition;
+    return parsed->name.topic == metadata_topic ? FilePlace::quorum : FilePlace::partition;
 }
 
 }  // namespace

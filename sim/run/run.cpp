@@ -213,7 +213,7 @@ Run::Run(const Scenario& scenario, std::uint64_t seed, RunOptions options)
 TransactionalClient& Run::Parts::declare_transactions(const LoadSpec& load) {
     TransactionalClient& client = history.transactions().client(load.client);
     client.transactional_id = transactional_id_of(load);
-    client.coordinator_log = {std::string(coordinator::transaction_topic),
+    client.coordinator_log = {std::string(transaction_topic),
                               transaction_partition_of(scenario, client.transactional_id)};
     return client;
 }

@@ -1,5 +1,6 @@
 #include "sim/run/settling.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
@@ -420,7 +421,7 @@ bool Settling::are_available_partitions_in_sync() const {
 bool Settling::are_records_committed(bool of_internal_topics) const {
     return std::ranges::all_of(context_.conditions.partitions(), [&](const auto& entry) {
         const auto& [name, partition] = entry;
-        if (name.starts_with("__") != of_internal_topics || name.starts_with("__cluster_metadata"))
+        if (name.starts_with("__") != of_internal_topics || name.starts_with(metadata_topic))
             return true;
         const auto leader = partition.replicas.find(partition.leader);
         return leader == partition.replicas.end() ||
@@ -651,8 +652,7 @@ void Settling::wait_for_chores() {
     const Reporter report = context_.expectations.reporter();
     std::vector<Chore> open = checkers_.list_chores();
     // No broker removes an object whose record is lost.
-    const bool is_store_known =
-        !promises_.topic_damage(std::string(metadata::remote_log_metadata_topic));
+    const bool is_store_known = !promises_.topic_damage(remote_log_metadata_topic);
     std::erase_if(open, [&](const Chore& one) {
         return one.within > chore_delay_max || is_held_up(one) ||
                (one.property == &property::tiers_advance && !is_store_known);

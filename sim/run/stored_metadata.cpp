@@ -49,7 +49,7 @@ bool draws_quorum(const Scenario& scenario) {
 
 void report_stored_metadata(World& world, NodeId node, const trace::AnyKind& kind) {
     const auto* const batch = kind.as<trace::kinds::BatchAppended>();
-    if (batch == nullptr || batch->topic != metadata::metadata_topic) return;
+    if (batch == nullptr || batch->topic != metadata_topic) return;
     if (batch->is_control || batch->bytes <= no_op_batch_bytes) return;
     std::vector<trace::kinds::MetadataStored> changes;
     for (const StoredRecord& record : read_records(world.disk(node), batch->topic + "-0")) {

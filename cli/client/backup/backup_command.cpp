@@ -7,6 +7,7 @@
 #include "cli/client/backup/job.hpp"
 #include "cli/common/commands.hpp"
 #include "core/base/encoding/crc32c.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/client/admin/group_admin.hpp"
 #include "core/client/consumer/fetcher.hpp"
 #include "core/config/settings/topics.hpp"
@@ -89,7 +90,7 @@ Result<> save_cluster(Job& job, const client::Acls& acls) {
 Result<std::int64_t> coordinator_epoch_sum(Job& job) {
     const auto topic = job.once<client::TopicView>(&client::Admin::describe_topic,
                                                    job.admin,
-                                                   "__consumer_offsets");
+                                                   std::string(offsets_topic));
     if (has_code(topic, WireError::unknown_topic_or_partition)) return 0;
     if (!topic) return Unexpected{topic.error()};
     std::vector<TopicPartition> partitions;

@@ -1,6 +1,7 @@
 #include "cli/client/backup/job.hpp"
 
 #include "cli/common/json.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/base/text/printable.hpp"
 
 namespace glasslog::cli::backup {
@@ -62,7 +63,7 @@ Result<> check_code(WireError code, const std::string& subject) {
 }
 
 bool is_of_brokers(const client::TopicView& topic) {
-    return topic.is_internal || topic.name == "__remote_log_metadata";
+    return topic.is_internal || topic.name == remote_log_metadata_topic;
 }
 
 Result<NodeId> Job::leader_of(const TopicPartition& partition) const {

@@ -5,6 +5,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/session.hpp"
 #include "cli/common/table.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/transaction/transaction_admin.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
@@ -27,10 +28,8 @@ using client::TransactionSummary;
 using protocol::WireError;
 using Producers = std::vector<PartitionProducer>;
 using Summaries = std::vector<TransactionSummary>;
-// The leader epoch of each partition of state_topic.
+// The leader epoch of each partition of transaction_topic.
 using CoordinatorEpochs = std::map<PartitionIndex, LeaderEpoch>;
-
-constexpr std::string_view state_topic = "__transaction_state";
 
 struct TxnFlags {
     ClientFlags client;
@@ -167,7 +166,7 @@ Expected<void, ClientError> TxnCommand::add_summaries(Summaries& summaries) {
         if (some) summaries.insert(summaries.end(), some->begin(), some->end());
         if (!some) result = Unexpected{some.error()};
     }
-    if (const client::TopicView* const topic = view().find_topic(state_topic)) {
+    if (const client::TopicView* const topic = view().find_topic(transaction_topic)) {
         for (const auto& [index, partition] : topic->partitions)
             TRY(leader_of({topic->name, index}));
     }
@@ -179,7 +178,7 @@ Expected<CoordinatorEpochs, ClientError> epochs_of(const protocol::MetadataRespo
     for (const auto& topic : response.topics) {
         const WireError error = topic.error_code;
         if (error != WireError::none && error != WireError::unknown_topic_or_partition)
-            return Unexpected{client::refused(error, std::string(state_topic))};
+            return Unexpected{client::refused(error, std::string(transaction_topic))};
         for (const auto& partition : topic.partitions)
             epochs[partition.partition_index] = partition.leader_epoch;
     }
@@ -190,7 +189,8 @@ Expected<CoordinatorEpochs, ClientError> epochs_of(const protocol::MetadataRespo
 Expected<void, ClientError> TxnCommand::check_coordinators(
     std::optional<CoordinatorEpochs>& agreed) {
     const protocol::MetadataRequest request{
-        .topics = std::vector{protocol::MetadataRequest::Topic{.name = std::string(state_topic)}},
+        .topics =
+            std::vector{protocol::MetadataRequest::Topic{.name = std::string(transaction_topic)}},
         .allow_auto_topic_creation = false};
     for (const auto& node : view().brokers()) {
         const auto epochs = TRY(session_.wait<CoordinatorEpochs>([&](auto done) {

@@ -3,6 +3,7 @@
 #include "cli/node/broker/node_flags.hpp"
 #include "cli/node/broker/variables.hpp"
 #include "cli/node/doctor/checks.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/config/advice.hpp"
 #include "core/os/process.hpp"
 #include "core/trace/log.hpp"
@@ -36,7 +37,7 @@ private:
     static constexpr std::size_t warned_count_max = 1'000;
 
     void check(const metadata::ConfigResource& resource, const metadata::ConfigValues& values) {
-        if (resource.name == "__consumer_offsets") return;  // the broker has chosen these
+        if (resource.name == offsets_topic) return;  // the broker has chosen these
         for (const auto& [key, value] : values) {
             if (warned_.size() == warned_count_max) return;
             const auto warning = config::dynamic_setting_warning(resource.type, key);

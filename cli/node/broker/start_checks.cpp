@@ -3,6 +3,7 @@
 #include "cli/common/messages.hpp"
 #include "cli/node/broker/stored_voters.hpp"
 #include "cli/node/verify/read_directory.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/os/disk/directory_work.hpp"
@@ -20,13 +21,11 @@ namespace {
 
 using DirectoryEntries = std::vector<runtime::DirectoryEntry>;
 
-constexpr const char* metadata_log_folder = "__cluster_metadata-0";
-
 Unexpected<InputError> wrong_directory(const broker::Config& config, std::string text) {
     return Unexpected{InputError{config.log_directory, std::move(text), {}, {}}};
 }
 
-bool has_entry(const DirectoryEntries& entries, const std::string& file) {
+bool has_entry(const DirectoryEntries& entries, std::string_view file) {
     return std::ranges::count(entries, file, &runtime::DirectoryEntry::name) > 0;
 }
 
@@ -52,7 +51,7 @@ Unexpected<InputError> other_files(const std::string& directory,
 
 bool is_written_by_node(const std::string& directory, const runtime::DirectoryEntry& entry) {
     if (entry.is_directory) {
-        return entry.name == metadata_log_folder ||
+        return entry.name == metadata_partition_name ||
                os::path_exists(fmt::format("{}/{}/partition.metadata", directory, entry.name));
     }
     std::string_view file = entry.name;
@@ -63,7 +62,7 @@ bool is_written_by_node(const std::string& directory, const runtime::DirectoryEn
 }
 
 bool has_new_metadata_log(const broker::Config& config) {
-    const std::string folder = fmt::format("{}/{}", config.log_directory, metadata_log_folder);
+    const std::string folder = fmt::format("{}/{}", config.log_directory, metadata_partition_name);
     if (!os::path_exists(folder)) return true;
     const auto entries = os::list_directory(folder);
     const std::string first = raft::snapshot_file_name({raft::bootstrap_snapshot, {}});
@@ -79,7 +78,7 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
                                "the directory is not formatted; correct log.dirs, or for a new "
                                "node run glasslog storage format --config FILE --cluster-id ID");
     }
-    if (has_entry(entries, metadata_log_folder)) {
+    if (has_entry(entries, metadata_partition_name)) {
         return wrong_directory(config,
                                "contains logs, but no meta.properties; restore that file, or "
                                "choose another directory with --data");
@@ -126,7 +125,7 @@ std::optional<NodeId> other_controller(const broker::Config& config) {
     // A flipped id in the file would make a single node look like one of a cluster.
     const auto pair = read_pair_of(fmt::format("{}/{}/{}",
                                                config.log_directory,
-                                               metadata_log_folder,
+                                               metadata_partition_name,
                                                raft::quorum_state_file_name));
     if (!pair) return std::nullopt;
     const auto text = judge_pair(*pair, !authorship_of(config.log_directory).has_seal).content;
@@ -154,7 +153,7 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
             config,
             fmt::format("this node belongs to a quorum with controller {}; {}", *other, remedy));
     }
-    if (has_entry(entries, metadata_log_folder)) return {};
+    if (has_entry(entries, metadata_partition_name)) return {};
     if (has_entry(entries, "bootstrap.checkpoint"))
         return wrong_directory(config,
                                fmt::format("was formatted for a node of a cluster; {}", remedy));
@@ -164,7 +163,7 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
                                fmt::format("contains the partition {}, but no metadata log; move "
                                            "the folder {} there, or use another directory",
                                            entry.name,
-                                           metadata_log_folder));
+                                           metadata_partition_name));
     }
     return {};
 }
@@ -208,7 +207,7 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
     const storage::MetaProperties meta = TRY(read_own_meta(config));
     if (!broker::is_part_of_cluster(config) && !config.zookeeper)
         TRY(check_single_node(config, entries));
-    if (broker::is_part_of_cluster(config) || has_entry(entries, metadata_log_folder))
+    if (broker::is_part_of_cluster(config) || has_entry(entries, metadata_partition_name))
         TRY(check_further_are_formatted(config, meta.cluster_id));
     return NodeDirectory{meta.cluster_id,
                          meta.directory_id,

@@ -1,6 +1,7 @@
 #include "cli/node/storage/info.hpp"
 
 #include "cli/common/json.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/process.hpp"
 #include "core/raft/quorum_state.hpp"
@@ -23,7 +24,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t snapshot_bytes_max = std::size_t{1} << 30;
-constexpr std::string_view log_folder = "__cluster_metadata-0";
 
 // The contents of one directory.
 struct Found {
@@ -93,7 +93,7 @@ void find_snapshot(const std::string& name, Found& found, Findings& findings) {
     const auto parsed = raft::parse_snapshot_file_name(name);
     if (!parsed || parsed->kind != raft::SnapshotFileKind::whole) return;
     found.snapshots.push_back(name);
-    const std::string path = fmt::format("{}/{}/{}", found.path, log_folder, name);
+    const std::string path = fmt::format("{}/{}/{}", found.path, metadata_partition_name, name);
     const auto bytes = read_part(path, findings);
     if (!bytes) return;
     const auto snapshot = raft::decode_snapshot(*bytes, parsed->id.epoch);
@@ -103,7 +103,7 @@ void find_snapshot(const std::string& name, Found& found, Findings& findings) {
 }
 
 void find_quorum(Found& found, Findings& findings) {
-    const std::string folder = fmt::format("{}/{}", found.path, log_folder);
+    const std::string folder = fmt::format("{}/{}", found.path, metadata_partition_name);
     std::vector<std::string> names;
     std::error_code error;
     for (const auto& entry : fs::directory_iterator(folder, error))

@@ -181,7 +181,7 @@ private:
     os::BlockingStore& store_;
     client::Admin admin_{session_.runtime(), session_.config()};
     client::Retries retries_{admin_.cluster()};
-    const std::string topic_{metadata::remote_log_metadata_topic};
+    const std::string topic_{remote_log_metadata_topic};
     Uuid topic_id_;
     std::size_t partition_count_ = 0;
     std::vector<RemoteSegment> segments_;

@@ -2,6 +2,7 @@
 
 #include "cli/common/messages.hpp"
 #include "cli/node/verify/read_directory.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_node.hpp"
@@ -137,7 +138,7 @@ private:
 
     // After Kafka has run, the remembered snapshot can have been replaced by a newer one.
     void check_quorum_memory(VerifyReport& report) const {
-        const std::string folder = in("__cluster_metadata-0");
+        const std::string folder = in(metadata_partition_name);
         check_pair(in(raft::quorum_memory_file_name), false, report);
         const auto pair = read_pair_of(in(raft::quorum_memory_file_name));
         const auto content = pair ? judge_pair(*pair, false).content : std::nullopt;

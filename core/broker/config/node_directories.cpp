@@ -43,7 +43,7 @@ std::optional<IoError> unusable_directories(const Config& config,
     if (!opened.failures.empty() && opened.failures.size() + 1 == log_directories(config).size())
         return opened.failures.begin()->second;
     for (const storage::FoundPartition& found : opened.partitions) {
-        if (found.directory > 0 || found.name.topic == metadata::metadata_topic) continue;
+        if (found.directory > 0 || found.name.topic == metadata_topic) continue;
         return IoError{.subject = found.path,
                        .detail =
                            "this partition is in metadata.log.dir; add that directory to "

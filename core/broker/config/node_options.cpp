@@ -63,11 +63,10 @@ raft::QuorumOptions quorum_options(const Config& config, const storage::OpenedDi
     options.configured = configured_voters(config, opened.meta.directory_id);
     options.shutdown =
         opened.clean_shutdown ? storage::Shutdown::clean : storage::Shutdown::unclean;
-    options.is_new = std::none_of(opened.partitions.begin(),
-                                  opened.partitions.end(),
-                                  [](const storage::FoundPartition& one) {
-                                      return one.name.topic == metadata::metadata_topic;
-                                  });
+    options.is_new = std::none_of(
+        opened.partitions.begin(),
+        opened.partitions.end(),
+        [](const storage::FoundPartition& one) { return one.name.topic == metadata_topic; });
     options.is_foreign = opened.is_foreign;
     options.scrub_bytes_per_second = config.get(settings::scrub_bytes_per_second);
     options.scrub_interval = config.get(settings::scrub_interval);

@@ -41,7 +41,7 @@ struct CoordinatorTopic {
 
 std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyType type) {
     if (type == KeyType::group) {
-        return CoordinatorTopic{coordinator::offsets_topic,
+        return CoordinatorTopic{offsets_topic,
                                 settings::offsets_topic_replication_factor.key,
                                 offsets_replication_factor(reactor)};
     }
@@ -51,7 +51,7 @@ std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyTyp
                                 reactor.config().groups.share.state.replication_factor};
     }
     if (type != KeyType::transaction) return std::nullopt;
-    return CoordinatorTopic{coordinator::transaction_topic,
+    return CoordinatorTopic{transaction_topic,
                             settings::transaction_state_log_replication_factor.key,
                             reactor.config().transactions.topic.replication_factor};
 }
@@ -142,7 +142,7 @@ void prepare_share_state_topic(Reactor& reactor) {
 void prepare_remote_metadata_topic(Reactor& reactor) {
     prepare_topic(
         reactor,
-        {metadata::remote_log_metadata_topic,
+        {remote_log_metadata_topic,
          settings::remote_log_metadata_topic_replication_factor.key,
          remote_metadata_setting(reactor, settings::remote_log_metadata_topic_replication_factor)});
 }

@@ -12,7 +12,7 @@ void ask_coordinator(Reactor& there, GroupPart part, AnswerDone<GroupResponse> d
 }
 
 Owned<GroupPart> group_part(const Reactor& reactor, coordinator::Request request) {
-    const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
+    const metadata::Topic* topic = reactor.image().find_topic(offsets_topic);
     if (topic == nullptr)
         return {reactor.runtime().reactor, {PartitionIndex(-1), std::move(request)}};
     const PartitionIndex index = coordinator::partition_of(request.group, topic->partitions.size());

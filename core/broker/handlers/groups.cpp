@@ -315,7 +315,7 @@ void handle_offset_fetch(Reactor& reactor, Call<protocol::OffsetFetchRequest> ca
 }
 
 void handle_list_groups(Reactor& reactor, Call<protocol::ListGroupsRequest> call) {
-    const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
+    const metadata::Topic* topic = reactor.image().find_topic(offsets_topic);
     std::vector<Owned<GroupPart>> parts;
     for (std::size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
         if (topic->partitions[i].leader != reactor.config().node_id) continue;

@@ -86,7 +86,7 @@ Owned<MarkerPart> marker_part(const Reactor& reactor,
     const metadata::Topic* const topic = reactor.image().find_topic(name);
     if (topic == nullptr || topic->find(index) == nullptr)
         return refused(WireError::unknown_topic_or_partition);
-    if (name == coordinator::transaction_topic) return refused(WireError::invalid_topic_exception);
+    if (name == transaction_topic) return refused(WireError::invalid_topic_exception);
     if (asked.producer_id < ProducerId(0) || asked.producer_epoch < ProducerEpoch(0))
         return refused(WireError::invalid_request);
     const replication::Marker marker{
@@ -96,7 +96,7 @@ Owned<MarkerPart> marker_part(const Reactor& reactor,
         asked.transaction_version >= 2 ? log::Writer::bumping_coordinator
                                        : log::Writer::coordinator};
     const PartitionId partition{topic->id, index};
-    return {owner_of(reactor, partition), {partition, marker, name == coordinator::offsets_topic}};
+    return {owner_of(reactor, partition), {partition, marker, name == offsets_topic}};
 }
 
 // errors: in the order of the request.
@@ -289,7 +289,7 @@ void postpone_commit(Reactor& reactor, CommitCall call, Instant deadline) {
 
 void attempt_commit(Reactor& reactor, CommitCall call, Instant deadline) {
     const bool is_patient = may_wait(reactor, deadline);
-    const metadata::Topic* const topic = reactor.image().find_topic(coordinator::offsets_topic);
+    const metadata::Topic* const topic = reactor.image().find_topic(offsets_topic);
     if (topic == nullptr && is_patient) return postpone_commit(reactor, std::move(call), deadline);
     if (topic == nullptr) return respond(call, coordinator::Failure{WireError::not_coordinator});
     const protocol::TxnOffsetCommitRequest& body = call.body;

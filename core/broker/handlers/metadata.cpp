@@ -387,7 +387,7 @@ void handle_describe_topic_partitions(Reactor& reactor,
 
 protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
     const coordinator::transaction::TopicOptions& options) {
-    return {.name = std::string(coordinator::transaction_topic),
+    return {.name = std::string(transaction_topic),
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
             .replication_factor = static_cast<std::int16_t>(options.replication_factor),
             .configs = {{settings::cleanup_policy.key, "compact"},
@@ -418,7 +418,7 @@ protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const React
     const std::int64_t factor = value(settings::remote_log_metadata_topic_replication_factor);
     const std::int64_t min_isr =
         std::min(value(settings::remote_log_metadata_topic_min_isr), factor);
-    return {.name = std::string(metadata::remote_log_metadata_topic),
+    return {.name = std::string(remote_log_metadata_topic),
             .num_partitions = static_cast<std::int32_t>(
                 value(settings::remote_log_metadata_topic_num_partitions)),
             .replication_factor = static_cast<std::int16_t>(factor),
@@ -433,13 +433,11 @@ protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const React
 protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
                                                      const std::string& name) {
     const Config& config = reactor.config();
-    if (name == coordinator::transaction_topic)
-        return transaction_topic_to_create(config.transactions.topic);
+    if (name == transaction_topic) return transaction_topic_to_create(config.transactions.topic);
     if (name == coordinator::share::state_topic)
         return share_topic_to_create(config.groups.share.state);
-    if (name == metadata::remote_log_metadata_topic)
-        return remote_metadata_topic_to_create(reactor);
-    if (name != coordinator::offsets_topic)
+    if (name == remote_log_metadata_topic) return remote_metadata_topic_to_create(reactor);
+    if (name != offsets_topic)
         return {.name = name, .num_partitions = -1, .replication_factor = -1};
     const coordinator::OffsetOptions& options = config.groups.offsets;
     return {.name = name,
@@ -454,7 +452,7 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
 void warn_of_few_replicas(const Reactor& reactor, const protocol::CreateTopicsResponse& response) {
     const std::int64_t wanted = reactor.config().groups.offsets.replication_factor;
     for (const auto& topic : response.topics) {
-        if (topic.name != coordinator::offsets_topic || topic.error_code != WireError::none ||
+        if (topic.name != offsets_topic || topic.error_code != WireError::none ||
             topic.replication_factor >= wanted)
             continue;
         trace::log(reactor.runtime().trace,

@@ -156,7 +156,7 @@ void handle_end_txn(Reactor& reactor, Call<protocol::EndTxnRequest> call) {
 
 // If __consumer_offsets is still missing at the deadline, the coordinator refuses its partition.
 void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, Instant deadline) {
-    const metadata::Topic* topic = reactor.image().find_topic(coordinator::offsets_topic);
+    const metadata::Topic* topic = reactor.image().find_topic(offsets_topic);
     if (topic == nullptr && may_wait(reactor, deadline)) {
         const std::uint64_t connection = call.connection;
         auto attempt = [&reactor, call = std::move(call), deadline]() mutable {
@@ -166,7 +166,7 @@ void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, 
     }
     transaction::AddPartitions add{.producer = {call.body.producer_id, call.body.producer_epoch},
                                    .addition = Addition::for_offsets};
-    add.partitions[std::string(coordinator::offsets_topic)] = {
+    add.partitions[std::string(offsets_topic)] = {
         topic == nullptr ? PartitionIndex(-1)
                          : coordinator::partition_of(call.body.group_id, topic->partitions.size())};
     transaction::Request request{.id = call.body.transactional_id,
@@ -182,8 +182,7 @@ void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, 
 
 void handle_add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call) {
     // A producer looks up the group only after this request, so nobody else may create the topic.
-    if (reactor.image().find_topic(coordinator::offsets_topic) == nullptr)
-        prepare_offsets_topic(reactor);
+    if (reactor.image().find_topic(offsets_topic) == nullptr) prepare_offsets_topic(reactor);
     add_offsets(reactor, std::move(call), reactor.runtime().clock.now() + coordinator_wait_max);
 }
 
@@ -343,7 +342,7 @@ void handle_list_transactions(Reactor& reactor, Call<protocol::ListTransactionsR
     if (!text.empty() && !pattern)
         return call.answer(protocol::ListTransactionsResponse{
             .error_code = WireError::invalid_regular_expression});
-    const metadata::Topic* topic = reactor.image().find_topic(coordinator::transaction_topic);
+    const metadata::Topic* topic = reactor.image().find_topic(transaction_topic);
     std::vector<Owned<TransactionPart>> parts;
     for (std::size_t i = 0; topic != nullptr && i < topic->partitions.size(); ++i) {
         if (topic->partitions[i].leader != reactor.config().node_id) continue;

@@ -31,8 +31,7 @@ const char* advice_for(AclOperation denied) {
 // A forged or deleted record of this topic loses the tiered records of any other, so a right on
 // all topics is not enough.
 bool needs_cluster_action(AclOperation operation, const AclResource& resource) {
-    return resource.type == ResourceType::topic &&
-           resource.name == metadata::remote_log_metadata_topic &&
+    return resource.type == ResourceType::topic && resource.name == remote_log_metadata_topic &&
            (operation == AclOperation::write || operation == AclOperation::remove ||
             operation == AclOperation::alter);
 }

@@ -47,8 +47,8 @@ Screening<Body> screen_settings(const Access& access,
 
 bool names_remote_metadata(const metadata::Image& image, const DeleteTopicsRequest::Topic& asked) {
     const metadata::Topic* const known = image.find_topic(asked.topic_id);
-    return asked.name == metadata::remote_log_metadata_topic ||
-           (known != nullptr && known->name == metadata::remote_log_metadata_topic);
+    return asked.name == remote_log_metadata_topic ||
+           (known != nullptr && known->name == remote_log_metadata_topic);
 }
 
 // The name of a topic that the client gave by its id is returned only if it may describe it.

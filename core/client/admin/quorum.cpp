@@ -1,6 +1,7 @@
 #include "core/client/admin/quorum.hpp"
 
 #include "core/base/clear_in_order.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
 #include "core/protocol/messages/cluster/unregister_controller.hpp"
 #include "core/protocol/messages/cluster/update_features.hpp"
@@ -15,7 +16,6 @@ namespace {
 
 using protocol::WireError;
 
-constexpr std::string_view metadata_topic = "__cluster_metadata";
 constexpr std::int8_t of_brokers = 1;
 constexpr std::int8_t of_controllers = 2;
 

@@ -5,6 +5,7 @@
 // themselves are declared in core/config/settings.
 
 #include "core/base/expected.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/base/time.hpp"
 #include "core/config/modes.hpp"
 #include "core/config/settings/topics.hpp"
@@ -55,9 +56,6 @@ std::optional<std::string> tiering_complaint(const ConfigLayers& layers,
 std::optional<std::string> default_retention_complaint(const ConfigLayers& layers,
                                                        const ConfigResource& resource,
                                                        ConfigValues after);
-
-// Describes the segments in the store of tiered storage.
-inline constexpr std::string_view remote_log_metadata_topic = "__remote_log_metadata";
 
 // The highest flush.ms that applies to __share_group_state.
 inline constexpr std::int64_t share_state_flush_ms_max = 30'000;

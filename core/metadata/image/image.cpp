@@ -1,12 +1,13 @@
 #include "core/metadata/image/image.hpp"
 
+#include "core/base/internal_topics.hpp"
+
 #include <algorithm>
 
 namespace glasslog::metadata {
 
 bool is_internal_topic(std::string_view name) {
-    return name == "__consumer_offsets" || name == "__transaction_state" ||
-           name == share_state_topic;
+    return name == offsets_topic || name == transaction_topic || name == share_state_topic;
 }
 
 const ListenerEndpoint* Broker::find_endpoint(std::string_view listener) const {

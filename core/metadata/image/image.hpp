@@ -5,6 +5,7 @@
 // configuration that did not change. Sources: KIP-500, KIP-631; docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/base/uuid.hpp"
 #include "core/metadata/image/persistent_map.hpp"
 #include "core/metadata/image/security.hpp"
@@ -18,9 +19,6 @@
 #include <vector>
 
 namespace glasslog::metadata {
-
-inline constexpr std::string_view metadata_topic = "__cluster_metadata";
-inline constexpr std::string_view share_state_topic = "__share_group_state";
 
 // True for topics that clients cannot write to: __consumer_offsets, __transaction_state,
 // __share_group_state.

@@ -114,7 +114,7 @@ void ReplicatedLog::Driver::start(LogListener listener, runtime::IoDone<void> do
 void ReplicatedLog::Driver::opened(Opened found) {
     Options options = options_.machine;
     options.bootstrap_server_count = options_.bootstrap_servers.size();
-    options.seed = runtime_.random.draw("raft", std::string(log_topic));
+    options.seed = runtime_.random.draw("raft", std::string(metadata_topic));
     raft_.emplace(std::move(options), std::move(found));
     warn_about_configured_voters();
     complete_start();

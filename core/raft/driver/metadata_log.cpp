@@ -35,7 +35,7 @@ MetadataLog::MetadataLog(const runtime::Runtime& runtime,
     : runtime_(runtime),
       directory_(directory),
       options_(std::move(options)),
-      path_(directory.partition_path({std::string(log_topic), log_partition})),
+      path_(directory.partition_path({std::string(metadata_topic), log_partition})),
       log_(runtime, path_, log_config(options_)),
       files_(runtime, directory.path(), path_, options_.self.directory),
       snapshots_(runtime, path_) {}

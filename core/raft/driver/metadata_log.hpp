@@ -7,6 +7,7 @@
 // The log start is the end of a snapshot. The records between the beginning of its segment and that
 // offset stay readable: they can repair other nodes, and replace a damaged snapshot.
 
+#include "core/base/internal_topics.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/driver/quorum_files.hpp"
 #include "core/raft/driver/snapshot_store.hpp"
@@ -26,7 +27,6 @@
 
 namespace glasslog::raft {
 
-inline constexpr std::string_view log_topic = "__cluster_metadata";
 inline constexpr PartitionIndex log_partition{0};
 
 struct MetadataLogOptions {

@@ -76,7 +76,7 @@ void MetadataLog::judge_folder(const std::vector<runtime::DirectoryEntry>& entri
 
 void MetadataLog::create_folder() {
     if (!options_.is_new) return list_snapshots();
-    directory_.create_partition({std::string(log_topic), log_partition},
+    directory_.create_partition({std::string(metadata_topic), log_partition},
                                 metadata_topic_id,
                                 open_gate_.wrap([this](Expected<std::string, IoError> made) {
                                     const bool is_there =

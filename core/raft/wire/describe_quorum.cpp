@@ -15,7 +15,7 @@ using protocol::DescribeQuorumResponse;
 
 bool is_about_the_quorum(const DescribeQuorumRequest& request) {
     return request.topics.size() == 1 && request.topics[0].partitions.size() == 1 &&
-           request.topics[0].topic_name == log_topic &&
+           request.topics[0].topic_name == metadata_topic &&
            request.topics[0].partitions[0].partition_index == log_partition;
 }
 
@@ -95,7 +95,7 @@ DescribeQuorumResponse describe_quorum(const DescribeQuorumRequest& request,
         return response;
     }
     auto& topic = response.topics.emplace_back();
-    topic.topic_name = log_topic;
+    topic.topic_name = metadata_topic;
     if (state.role != Role::leader) {
         topic.partitions.push_back(
             refused_partition(log_partition,

@@ -23,7 +23,7 @@ bool is_our_cluster(const std::optional<std::string>& named, const WireContext& 
 template <typename Message>
 auto metadata_partition(const Message& message) -> decltype(&message.topics[0].partitions[0]) {
     if (message.topics.size() != 1 || message.topics[0].partitions.size() != 1) return nullptr;
-    if (message.topics[0].topic_name != log_topic) return nullptr;
+    if (message.topics[0].topic_name != metadata_topic) return nullptr;
     const auto& partition = message.topics[0].partitions[0];
     return partition.partition_index == log_partition ? &partition : nullptr;
 }
@@ -32,7 +32,7 @@ auto metadata_partition(const Message& message) -> decltype(&message.topics[0].p
 template <typename Message>
 auto& add_partition(Message& message) {
     message.topics.emplace_back();
-    message.topics[0].topic_name = log_topic;
+    message.topics[0].topic_name = metadata_topic;
     message.topics[0].partitions.emplace_back();
     message.topics[0].partitions[0].partition_index = log_partition;
     return message.topics[0].partitions[0];
@@ -90,7 +90,7 @@ void add_endpoint(Message& message, const View& view, const WireContext& context
 template <typename Message>
 auto& add_partition(Message& message, const View& view, const WireContext& context) {
     message.topics.emplace_back();
-    message.topics[0].topic_name = log_topic;
+    message.topics[0].topic_name = metadata_topic;
     message.topics[0].partitions.emplace_back();
     auto& partition = message.topics[0].partitions[0];
     partition.partition_index = log_partition;
@@ -267,7 +267,7 @@ protocol::FetchRequest to_wire(const FetchRequest& request, const WireContext& c
     wire.max_wait_ms = static_cast<std::int32_t>(request.max_wait.milliseconds());
     wire.max_bytes = context.fetch_bytes_max;
     wire.topics.emplace_back();
-    wire.topics[0].topic = log_topic;
+    wire.topics[0].topic = metadata_topic;
     wire.topics[0].topic_id = metadata_topic_id;
     wire.topics[0].partitions.emplace_back();
     auto& partition = wire.topics[0].partitions[0];
@@ -311,7 +311,7 @@ protocol::FetchSnapshotRequest to_wire(const FetchSnapshotRequest& request,
     wire.replica_id = request.replica.id;
     wire.max_bytes = context.snapshot_bytes_max;
     wire.topics.emplace_back();
-    wire.topics[0].name = log_topic;
+    wire.topics[0].name = metadata_topic;
     wire.topics[0].partitions.emplace_back();
     auto& partition = wire.topics[0].partitions[0];
     partition.partition = log_partition;
@@ -331,7 +331,7 @@ Parsed<FetchSnapshotRequest, protocol::FetchSnapshotResponse> from_wire(
     const bool is_one = request.topics.size() == 1 && request.topics[0].partitions.size() == 1;
     if (!is_one) return refusal<Refusal>(WireError::invalid_request);
     const auto& partition = request.topics[0].partitions[0];
-    if (request.topics[0].name != log_topic || partition.partition != log_partition) {
+    if (request.topics[0].name != metadata_topic || partition.partition != log_partition) {
         Refusal unknown;
         unknown.topics.emplace_back();
         unknown.topics[0].name = request.topics[0].name;
@@ -475,7 +475,7 @@ std::optional<ReceivedResponse> from_wire(const protocol::EndQuorumEpochResponse
 protocol::FetchResponse to_fetch_response(const FetchResponse& response, ResponseContext how) {
     protocol::FetchResponse message;
     message.responses.emplace_back();
-    message.responses[0].topic = log_topic;
+    message.responses[0].topic = metadata_topic;
     message.responses[0].topic_id = metadata_topic_id;
     message.responses[0].partitions.emplace_back();
     auto& partition = message.responses[0].partitions[0];
@@ -539,7 +539,7 @@ protocol::FetchSnapshotResponse to_fetch_snapshot_response(const FetchSnapshotRe
         return message;
     }
     message.topics.emplace_back();
-    message.topics[0].name = log_topic;
+    message.topics[0].name = metadata_topic;
     message.topics[0].partitions.emplace_back();
     auto& partition = message.topics[0].partitions[0];
     partition.index = log_partition;

@@ -1,6 +1,7 @@
 #include "core/replication/directories/directory_set.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/trace/kinds/disk.hpp"
 #include "core/trace/log.hpp"
 #include "core/trace/marks.hpp"
@@ -32,7 +33,7 @@ DirectorySet::DirectorySet(const runtime::Runtime& runtime,
         members_.push_back(
             {std::make_unique<DirectoryHost>(directories.at(index), opened, everywhere)});
         for (const storage::FoundPartition& found : opened.partitions) {
-            if (!found.topic_id || found.name.topic == "__cluster_metadata") continue;
+            if (!found.topic_id || found.name.topic == metadata_topic) continue;
             members_.back().replicas.insert(found.name);
             members_.front().host->keep_listed(found.name);
             places_[{*found.topic_id, found.name.index}] = index;

@@ -55,7 +55,7 @@ std::optional<std::string> DiskGuard::refusal(const Replica& replica,
     if (!space || reserve_bytes_max_ == 0) return std::nullopt;
     const std::uint64_t reserve = reserve_of(*space, reserve_bytes_max_);
     const bool is_internal = metadata::is_internal_topic(replica.name().topic) ||
-                             replica.name().topic == metadata::remote_log_metadata_topic;
+                             replica.name().topic == remote_log_metadata_topic;
     const bool is_producer = writer == DiskWriter::leader && !is_internal;
     const std::uint64_t needed =
         std::max(floor_of(reserve, writer, is_internal) + bytes, is_producer ? reserve : 0);

@@ -40,7 +40,7 @@ void MetadataCleaner::stop() {
 
 void MetadataCleaner::begin_round() {
     replicas_.for_each([this](const Replica& replica) {
-        if (replica.name().topic == metadata::remote_log_metadata_topic && replica.is_leader() &&
+        if (replica.name().topic == remote_log_metadata_topic && replica.is_leader() &&
             replica.state()->log_start < replica.state()->high_watermark)
             due_.emplace_back(replica.id(), replica.leader_epoch());
     });
@@ -59,7 +59,7 @@ void MetadataCleaner::visit_next() {
                    "tiered",
                    fmt::format("{} is not cleaned, because broker {} is older or has no store; "
                                "upgrade it, enable tiered storage on it, or decommission it",
-                               metadata::remote_log_metadata_topic,
+                               remote_log_metadata_topic,
                                older));
         due_.clear();
         return start();

@@ -17,8 +17,8 @@ constexpr std::int32_t metadata_fetch_bytes = 1 << 20;
 constexpr Duration metadata_timeout = Duration::seconds(5);
 
 Unexpected<IoError> topic_error(std::string detail) {
-    return Unexpected{IoError{.subject = std::string(metadata::remote_log_metadata_topic),
-                              .detail = std::move(detail)}};
+    return Unexpected{
+        IoError{.subject = std::string(remote_log_metadata_topic), .detail = std::move(detail)}};
 }
 
 const RemoteSegmentId& id_of(const RemoteRecord& record) {
@@ -70,7 +70,7 @@ MetadataTopic::MetadataTopic(const runtime::Runtime& runtime,
       scope_(scope) {}
 
 void MetadataTopic::apply(metadata::ImagePtr image) {
-    const metadata::Topic* const topic = image->find_topic(metadata::remote_log_metadata_topic);
+    const metadata::Topic* const topic = image->find_topic(remote_log_metadata_topic);
     // A topic that is created again begins at offset 0. With the old positions, this broker would
     // skip its first records, and judge segments by states that no other broker has. `fetch`
     // asserts it.

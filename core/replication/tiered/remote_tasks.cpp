@@ -272,8 +272,7 @@ void RemoteTasks::judge_stored(const PartitionId& id,
     if (has_unlisted)
         warn(id,
              "serve its oldest records",
-             {.subject = std::string(metadata::remote_log_metadata_topic),
-              .detail = lacks_segments});
+             {.subject = std::string(remote_log_metadata_topic), .detail = lacks_segments});
     // The log start cannot skip a hole between two segments.
     task.keeps_log_start = has_unlisted || first <= replica->log().log_start();
     if (!task.keeps_log_start) task.empty_below = first;
@@ -367,7 +366,7 @@ void RemoteTasks::warn(const PartitionId& id, const char* action, const IoError&
         runtime::count(runtime_, runtime::Counter::unlisted_segments);
     // An error about a topic is not the store's. Each restart of a broker causes some.
     const metadata::Topic* const topic = replicas_.image()->find_topic(id.topic);
-    if (error.subject != metadata::remote_log_metadata_topic &&
+    if (error.subject != remote_log_metadata_topic &&
         (topic == nullptr || error.subject != topic->name))
         runtime::count(runtime_, runtime::Counter::remote_task_errors);
     if (now < tasks_.at(id).quiet_until) return;

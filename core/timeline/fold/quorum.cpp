@@ -1,5 +1,6 @@
 // The quorum of controllers, and the metadata log as each of its nodes sees it.
 
+#include "core/base/internal_topics.hpp"
 #include "core/timeline/fold/rule.hpp"
 
 #include <array>
@@ -8,7 +9,7 @@ namespace glasslog::trace {
 namespace {
 
 ReplicaPicture& metadata_log(const Step& step) {
-    return step.replica("__cluster_metadata", PartitionIndex(0));
+    return step.replica(std::string(metadata_topic), PartitionIndex(0));
 }
 
 void role_changed(const Step& step, const kinds::QuorumRoleChanged& k) {

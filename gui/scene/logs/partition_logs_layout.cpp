@@ -1,5 +1,6 @@
 #include "gui/scene/logs/partition_logs_layout.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
@@ -424,7 +425,7 @@ std::vector<Replicas> partitions_in_order(const View& view) {
     std::vector<Replicas> out;
     for (const ReplicaPicture* log : logs_in_order(view.now, view.focus)) {
         if (view.is_lesson && log->name.topic.starts_with("__")) continue;
-        if (has_own_pane && log->name.topic == "__cluster_metadata") continue;
+        if (has_own_pane && log->name.topic == metadata_topic) continue;
         if (seen.insert(log->name).second) out.push_back(replicas_of(view.now, log->name));
     }
     return out;

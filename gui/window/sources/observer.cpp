@@ -1,5 +1,6 @@
 #include "gui/window/sources/observer.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/metadata.hpp"
@@ -320,9 +321,10 @@ void ClusterObserver::see_quorum(const Observation& seen, std::vector<trace::Eve
             make(seen.time, voter.id, kinds::QuorumRoleChanged{role, epoch, leader, no_node}));
         if (!is_new) continue;
         const Offset end = std::max(Offset(0), voter.log_end);
-        out.push_back(make(seen.time,
-                           voter.id,
-                           kinds::LogOpened{"__cluster_metadata", PartitionIndex(0), end, end}));
+        out.push_back(
+            make(seen.time,
+                 voter.id,
+                 kinds::LogOpened{std::string(metadata_topic), PartitionIndex(0), end, end}));
         out.push_back(make(seen.time, voter.id, kinds::QuorumVotersChanged{Offset(0), ids}));
     }
 }

@@ -58,7 +58,7 @@ struct GestureWriter {
     }
 
     std::optional<Slide> operator()(const sim::SpreadStep& step) const {
-        if (step.topic == sim::offsets_topic) return std::nullopt;
+        if (step.topic == offsets_topic) return std::nullopt;
         return slide_with(
             tr("Replicas"),
             tr("The replication factor of %1 is now %2.", name(step.topic), step.replicas),

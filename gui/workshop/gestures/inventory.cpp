@@ -59,7 +59,7 @@ void Inventory::note(const sim::Step& step) {
     if (const auto* heal = std::get_if<sim::HealStep>(&step))
         std::erase_if(cuts_, [&](const sim::FaultStep& cut) { return cut.label == heal->label; });
     const auto* const spread = std::get_if<sim::SpreadStep>(&step);
-    if (spread != nullptr && spread->topic == sim::offsets_topic)
+    if (spread != nullptr && spread->topic == offsets_topic)
         offsets_replica_count_ = spread->replicas;
 }
 

@@ -33,7 +33,7 @@ std::string spread_step(std::string_view topic, int replicas) {
 void protect_bookmarks(int running_count, const Inventory& cluster, StepTexts& steps) {
     const int replicas = std::min(running_count, offsets_replicas_max);
     if (replicas > cluster.offsets_replica_count())
-        steps.push_back(spread_step(sim::offsets_topic, replicas));
+        steps.push_back(spread_step(offsets_topic, replicas));
 }
 
 // The members of a group must agree on its protocol and its assignor.

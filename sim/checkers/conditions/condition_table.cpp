@@ -1,5 +1,6 @@
 #include "sim/checkers/conditions/condition_table.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "core/base/text/phrase.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/tiers.hpp"
@@ -60,7 +61,8 @@ Answer partition_count(Asked c, bool (*matches)(const ReplicatedPartition&, Node
 // A follower receives the high watermark before it has written the records below it.
 Answer committed_metadata(Asked c) {
     const Answer committed = quorum_member_of(c).committed;
-    const auto& logs = entry_or_initial(c.run.partitions(), "__cluster_metadata-0").replicas;
+    const auto& logs =
+        entry_or_initial(c.run.partitions(), std::string(metadata_partition_name)).replicas;
     return logs.contains(c.node) ? std::min(committed, logs.at(c.node).log_end) : committed;
 }
 

@@ -140,7 +140,7 @@ bool has_open_wound(const DiskImage& disk, const std::string& path) {
 bool is_unsealed_quorum_tail(const DiskImage& disk, const Wound& wound) {
     const auto partition = partition_in_path(wound.path);
     const auto name = segment_file_of(wound);
-    if (!partition || partition->topic != metadata::metadata_topic || !name ||
+    if (!partition || partition->topic != metadata_topic || !name ||
         name->kind != storage::SegmentFile::log || !disk.is_open(wound) ||
         (wound.sort == Wound::Sort::changed && !wound.former_file))
         return false;
@@ -350,8 +350,8 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
         known.is_opening = known.is_only_listed = false;
         known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
         const auto name = segment_file_of(wound);
-        if (partition.topic == metadata::metadata_topic && wound.sort == Wound::Sort::missing &&
-            name && name->base < start)
+        if (partition.topic == metadata_topic && wound.sort == Wound::Sort::missing && name &&
+            name->base < start)
             known.forgiven_effects = UINT64_MAX;
         const auto bases =
             bases_in(world_.disk(node), storage::parent_of(wound.path), storage::SegmentFile::log);

@@ -97,10 +97,10 @@ void PromiseModel::see_wounds(NodeId node) {
         if (!open.contains(wound.fault)) continue;
         if (!known.contains(wound.fault)) see_wound(node, wound);
         is_quorum_damaged |= holds_records(disk, wound.path) &&
-                             partition_in_path(wound.path)->topic == metadata::metadata_topic;
+                             partition_in_path(wound.path)->topic == metadata_topic;
     }
     // If a voter loses records and their seal at once, it cannot tell that from a torn write.
-    const TopicPartition quorum_log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+    const TopicPartition quorum_log{std::string(metadata_topic), PartitionIndex(0)};
     if (is_quorum_damaged && has_damaged_file(disk, quorum_log, storage::seal_file_name)) {
         quorum_of(node).see_rollback(node);
         check_majorities();

@@ -232,7 +232,7 @@ void PromiseModel::supersede(NodeId node) {
         damage_all(other, LossReason::clone);
         for (const auto& [name, partition] : partitions_) {
             machine.is_superseded |=
-                name.topic != metadata::metadata_topic && find(other, name.topic, name.partition);
+                name.topic != metadata_topic && find(other, name.topic, name.partition);
         }
     }
 }

@@ -43,7 +43,7 @@ void PromiseModel::see_metadata(NodeId node) {
     if (cluster_.setup().is_zookeeper_mode) see_begun_deletions(node, *former, *own);
     if (!has_new_settings(*former, *own)) return;
     for (auto& [name, partition] : partitions_) {
-        if (name.topic != metadata::metadata_topic && find(node, name.topic, name.partition))
+        if (name.topic != metadata_topic && find(node, name.topic, name.partition))
             read_limits(partition, partition.replicas.at(node));
     }
 }
@@ -201,7 +201,7 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
 void PromiseModel::update_outage(TrackedPartition& partition) const {
     const metadata::PartitionState& state = partition.state;
     partition.fate.outage.reset();
-    if (partition.name.topic == metadata::metadata_topic &&
+    if (partition.name.topic == metadata_topic &&
         (controllers_.is_blocked_by_damage() || ensemble_.is_blocked_by_damage()))
         partition.fate.outage = LossReason::bit_rot;
     // A broker that does not start never opens a new replica either.

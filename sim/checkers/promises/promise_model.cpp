@@ -182,7 +182,7 @@ PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool read
     }
     promises_.set_clock([&world = cluster.world()] { return world.now(); });
     cluster.on_new_disk([this](NodeId node, FaultOperation how) { see_new_disk(node, how); });
-    add_partition({std::string(metadata::metadata_topic), PartitionIndex(0)}, Uuid());
+    add_partition({std::string(metadata_topic), PartitionIndex(0)}, Uuid());
 }
 
 PromiseModel::Machine& PromiseModel::machine_of(NodeId node) {
@@ -205,7 +205,7 @@ TrackedPartition* PromiseModel::partition_of(const std::string& topic, Partition
 
 TrackedPartition& PromiseModel::add_partition(const TopicPartition& name, const Uuid& topic_id) {
     const Scenario& setup = cluster_.setup();
-    const bool keeps_bytes = has_store(setup) || name.topic == coordinator::transaction_topic;
+    const bool keeps_bytes = has_store(setup) || name.topic == transaction_topic;
     TrackedPartition& added =
         partitions_.try_emplace(name, name, promises_.edit(name), keeps_bytes).first->second;
     added.topic_id = topic_id;
@@ -329,7 +329,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     if (partition == nullptr) return;
     DiskImage& disk = cluster_.world().disk(node);
     const WithoutWounds sound(disk);
-    const bool is_metadata = opened.topic == metadata::metadata_topic;
+    const bool is_metadata = opened.topic == metadata_topic;
     const std::string folder = own_folder_of(disk, *partition);
     if (!is_metadata) {
         const Uuid id = topic_id_in(disk, folder).value_or(partition->topic_id);
@@ -345,7 +345,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
 }
 
 void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) {
-    if (batch.topic == metadata::metadata_topic) controllers_.see_append(batch.last + 1);
+    if (batch.topic == metadata_topic) controllers_.see_append(batch.last + 1);
     const Instant now = cluster_.world().now();
     if (!find(node, batch.topic, batch.partition)) {
         // This broker has not learnt yet that the topic is deleted.
@@ -390,7 +390,7 @@ void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& repli
         replica.log.high_watermark = std::min({saved, replica.opened_end, replica.log.end});
     }
     commit(partition, replica);
-    if (partition.name.topic != metadata::remote_log_metadata_topic ||
+    if (partition.name.topic != remote_log_metadata_topic ||
         partition.losses().size() == loss_count)
         return;
     // The objects in the store can be found only through this topic.

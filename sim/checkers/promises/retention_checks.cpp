@@ -66,7 +66,7 @@ void RetentionChecks::report_deletion(PromiseModel::Found found,
 
 // The replica that moves the log start first decides by its own settings and its own clock.
 void RetentionChecks::see_log_start(PromiseModel::Found found) {
-    if (!found || found.partition->name.topic == metadata::metadata_topic) return;
+    if (!found || found.partition->name.topic == metadata_topic) return;
     const auto [partition, replica] = found;
     const Offset start = partition->fate.log_start;
     if (start <= partition->previous_log_start || partition->pending_loss(*replica) != nullptr)
@@ -78,9 +78,9 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
                                            partition->committed.end()));
     }
     // The share coordinator deletes the records that its snapshots have replaced (KIP-932).
-    if (partition->name.topic == metadata::share_state_topic) return;
+    if (partition->name.topic == share_state_topic) return;
     // So does MetadataCleaner. If it deletes too much, the segments cannot be read any more.
-    if (partition->name.topic == metadata::remote_log_metadata_topic) return;
+    if (partition->name.topic == remote_log_metadata_topic) return;
     const TopicLimits& limits = replica->limits.loosest();
     const CommittedBatch* const young = last_young_batch(*partition, limits.retention_ms, no_node);
     if (young == nullptr) return report_deletion(found, std::nullopt);

@@ -129,7 +129,7 @@ Complaint judge_vote(const Exchange& exchange, const protocol::VoteRequest::Part
     DiskImage& disk = exchange.server.world.disk(exchange.server.node);
     const WithoutWounds sound(disk);
     const std::string path =
-        fmt::format("data/{}-0/{}", metadata::metadata_topic, raft::quorum_state_file_name);
+        fmt::format("data/{}/{}", metadata_partition_name, raft::quorum_state_file_name);
     const std::optional<InodeId> file = disk.find(path);
     if (!file || disk.unsynced_bytes(*file) > 0)
         return "a vote is granted before its file is synced";

@@ -182,7 +182,7 @@ Complaint CoordinatorLog::add(const MirroredBatch& batch) {
 // ---------------------------------------------------------------------------------------- GroupLog
 
 std::string_view GroupLog::topic() {
-    return coordinator::offsets_topic;
+    return offsets_topic;
 }
 
 CoordinatorLog::Added GroupLog::begin_batch(const MirroredBatch& batch) {
@@ -291,7 +291,7 @@ Complaint GroupLog::judge_offsets(const coordinator::State& state) const {
 // ---------------------------------------------------------------------------------- TransactionLog
 
 std::string_view TransactionLog::topic() {
-    return coordinator::transaction_topic;
+    return transaction_topic;
 }
 
 CoordinatorLog::Added TransactionLog::add_record(const protocol::RecordView& record,
@@ -330,7 +330,7 @@ bool includes(const Progress& later, const Progress& earlier) {
 }
 
 std::string_view ShareLog::topic() {
-    return metadata::share_state_topic;
+    return share_state_topic;
 }
 
 // Only a reset, which has a new state epoch, may take progress back.

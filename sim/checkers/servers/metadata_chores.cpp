@@ -49,7 +49,7 @@ bool has_wrong_directory(const KeptReplica& kept) {
 bool is_assigned_to(NodeId broker,
                     const storage::PartitionName& name,
                     const metadata::Image& image) {
-    if (name.topic == metadata::metadata_topic) return true;
+    if (name.topic == metadata_topic) return true;
     const metadata::Topic* const topic = image.find_topic(name.topic);
     const metadata::PartitionState* const state = topic ? topic->find(name.index) : nullptr;
     return state != nullptr && std::ranges::count(state->replicas, broker) > 0;

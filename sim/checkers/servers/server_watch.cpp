@@ -393,7 +393,7 @@ void ServerWatch::on_append(const replication::Replica& replica, const Bytes& ba
     for (ByteView rest = batches.view(); !rest.empty();) {
         const MirroredBatch& batch = mirror.add(rest);
         rest = rest.subspan(batch.facts.size_bytes);
-        if (topic == metadata::remote_log_metadata_topic) view_.past.copies.add(batch.view());
+        if (topic == remote_log_metadata_topic) view_.past.copies.add(batch.view());
         if (coordinator == view_.coordinators.end()) continue;
         // A former coordinator can have records below the log start that its successor never had.
         const Complaint complaint = coordinator->second->add(batch);

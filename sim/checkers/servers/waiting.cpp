@@ -112,7 +112,7 @@ bool add_offsets_waits(const Unanswered& request) {
     const broker::Reactor& first = request.server.program.reactor(0);
     return waits_for_coordinator_log(request) ||
            (request.waited <= broker::coordinator_wait_max && first.is_ready() &&
-            first.image().find_topic(coordinator::offsets_topic) == nullptr);
+            first.image().find_topic(offsets_topic) == nullptr);
 }
 
 // From version 5 on, each end raises the epoch, and the producer gets a new id after the last one

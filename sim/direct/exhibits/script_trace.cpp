@@ -27,7 +27,7 @@ std::vector<StagedNode> staged(const kraft::World& world) {
         const raft::State& state = node.state();
         nodes.back().quorum_role = raft::reported_role(state);
         nodes.back().voted = state.voted.id;
-        StagedLog log{std::string(metadata::metadata_topic), PartitionIndex(0)};
+        StagedLog log{std::string(metadata_topic), PartitionIndex(0)};
         for (const LoggedBatch& batch : node.disk.log()) {
             const auto crc = static_cast<std::int64_t>(batch.digest >> 32);
             log.batches.push_back({batch.base, batch.end - 1, batch.epoch, crc});

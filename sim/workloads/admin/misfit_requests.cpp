@@ -291,7 +291,7 @@ protocol::CreateTopicsRequest create_topic(const Subject& /*it*/, Flaws& flaws) 
     if (flaws.has("the name ..")) topic.name = "..";
     if (flaws.has("a slash in the name")) topic.name += '/';
     if (flaws.has("a long name")) topic.name.resize(250, 'x');
-    if (flaws.has("the name of the metadata log")) topic.name = metadata::metadata_topic;
+    if (flaws.has("the name of the metadata log")) topic.name = metadata_topic;
     if (flaws.has("no partition")) topic.num_partitions = 0;
     if (flaws.has("a million partitions")) topic.num_partitions = 1'000'000;
     if (flaws.has("no replica")) topic.replication_factor = 0;

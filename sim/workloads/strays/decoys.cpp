@@ -91,7 +91,7 @@ void add_record_rows(Table& t) {
     add<protocol::ProduceRequest>(t, {
         [](auto& r) { r.acks = 2; },
         [](auto& r) { r.transactional_id.reset(); },
-        [](auto& r) { for (auto& topic : r.topic_data) topic.name = coordinator::offsets_topic; },
+        [](auto& r) { for (auto& topic : r.topic_data) topic.name = offsets_topic; },
         [](auto& r) { for_each_partition(r, [](auto& one) { one.index = PartitionIndex(far); }); },
         [](auto& r) { for_each_partition(r, [](auto& one) { one.records.reset(); }); }});
     add_damage(t, {
@@ -255,7 +255,7 @@ void add_transaction_rows(Table& t) {
         [](auto& r) { r.v3_and_below_producer_id = ProducerId(foreign_producer); },
         [](auto& r) { r.v3_and_below_topics.push_back({unknown, {PartitionIndex(0)}}); },
         [](auto& r) { r.v3_and_below_topics.push_back(
-                          {std::string(coordinator::offsets_topic), {PartitionIndex(0)}}); }});
+                          {std::string(offsets_topic), {PartitionIndex(0)}}); }});
     add_producer_rows<protocol::AddOffsetsToTxnRequest>(t);
     add_producer_rows<protocol::EndTxnRequest>(t);
 }

@@ -67,7 +67,7 @@ void DriftProgram::begin_round() {
                            &DriftProgram::fetch_offsets,
                            &DriftProgram::clean_up};
     if (speaks(&DriftProgram::share_beat) && draw(3) == 0) return use_share_state();
-    if (!choose_broker(coordinator::offsets_topic, drift_group)) {
+    if (!choose_broker(offsets_topic, drift_group)) {
         // This request makes a broker create the topic.
         const protocol::FindCoordinatorRequest request{.coordinator_keys = {drift_group}};
         return cluster_.send_any<protocol::FindCoordinatorResponse>(

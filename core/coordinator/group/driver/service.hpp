@@ -3,6 +3,7 @@
 // Service: the group coordinators of one reactor, one for each partition of __consumer_offsets that
 // the reactor leads. A new leader reads the whole partition before it handles requests.
 
+#include "core/base/internal_topics.hpp"
 #include "core/base/tenants.hpp"
 #include "core/base/unique_function.hpp"
 #include "core/coordinator/group/machine/options.hpp"
@@ -20,8 +21,6 @@ class ReplicaManager;
 }
 
 namespace glasslog::coordinator {
-
-inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
 // The groups of a request are handled in one task. A request with more closes its connection.
 inline constexpr std::size_t groups_per_request_max = 50'000;

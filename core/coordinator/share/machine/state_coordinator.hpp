@@ -32,7 +32,7 @@
 
 namespace glasslog::coordinator::share {
 
-inline constexpr std::string_view state_topic = metadata::share_state_topic;
+inline constexpr std::string_view state_topic = share_state_topic;
 
 // One partition in a request to the share coordinator. An epoch of -1 is not checked.
 //

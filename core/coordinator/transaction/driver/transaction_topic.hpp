@@ -2,14 +2,13 @@
 
 // The coordinator of a transactional id is the leader of its partition of __transaction_state.
 
+#include "core/base/internal_topics.hpp"
 #include "core/metadata/image/image.hpp"
 
 #include <optional>
 #include <string_view>
 
 namespace glasslog::coordinator {
-
-inline constexpr std::string_view transaction_topic = "__transaction_state";
 
 struct TransactionHome {
     Uuid topic_id;

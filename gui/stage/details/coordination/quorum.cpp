@@ -1,6 +1,7 @@
 // The detail `quorum`: each KRaft controller with its role, its vote and its metadata log. With
 // `tokens` it has its epoch, and with `disk` it shows what is synced.
 
+#include "core/base/internal_topics.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/stage/details/coordination/record_cards.hpp"
 #include "gui/stage/details/subjects.hpp"
@@ -9,8 +10,6 @@
 
 namespace glasslog::gui::pace {
 namespace {
-
-constexpr std::string_view metadata_log_topic = "__cluster_metadata";
 
 // What the events have said about one controller.
 struct VoterHistory {
@@ -92,14 +91,14 @@ bool QuorumAnnotator::see(const Facts& facts, Origin at, const trace::AnyKind& k
             voter.changes.push_back(k);
         },
         [&](const kinds::LogOpened& k) {
-            if (k.topic == metadata_log_topic) reopen(voter, k.log_end);
+            if (k.topic == metadata_topic) reopen(voter, k.log_end);
         },
         [&](const kinds::LogTruncated& k) {
-            if (k.topic != metadata_log_topic) return;
+            if (k.topic != metadata_topic) return;
             std::erase_if(voter.changes, [&](const auto& one) { return one.offset >= k.to; });
         },
         [&](const kinds::LogSynced& k) {
-            if (k.topic == metadata_log_topic) voter.synced = k.upto;
+            if (k.topic == metadata_topic) voter.synced = k.upto;
         },
         [&](const kinds::QuorumRoleChanged& k) {
             if (k.role == trace::QuorumRole::prospective) voter.asked_in = k.epoch;
