@@ -28,5 +28,10 @@ inline constexpr LeaderEpoch no_leader_epoch{-1};
 inline constexpr ProducerId no_producer_id{-1};
 inline constexpr ProducerEpoch no_producer_epoch{-1};
 inline constexpr Sequence no_sequence{-1};
+inline constexpr BrokerEpoch no_broker_epoch{-1};
+
+// A reader with this replica id is answered by every replica, not only by the leader. It is Kafka's
+// DEBUGGING_REPLICA_ID.
+inline constexpr NodeId debugging_replica{-2};
 
 }  // namespace glasslog

@@ -638,7 +638,7 @@ private:
                 "the next start");
             return finish();
         }
-        BrokerEpoch epoch = registrar_ ? registrar_->epoch() : BrokerEpoch(-1);
+        BrokerEpoch epoch = registrar_ ? registrar_->epoch() : no_broker_epoch;
         if (zookeeper_) epoch = zookeeper_->complete_epoch();
         directories_.close_clean(epoch, gate_.wrap([this](Expected<void, IoError> closed) {
             if (!closed) log(trace::LogLevel::error, closed.error().text());

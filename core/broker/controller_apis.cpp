@@ -208,9 +208,9 @@ void ControllerApis::handle(const protocol::DescribeClusterRequest& request,
                             const std::string& listener,
                             metadata::Answer<protocol::DescribeClusterResponse> done) {
     protocol::DescribeClusterResponse response;
-    response.endpoint_type = 2;
-    if (request.endpoint_type != 2) {
-        const bool is_known = request.endpoint_type == 1;
+    response.endpoint_type = protocol::EndpointType::controllers;
+    if (request.endpoint_type != protocol::EndpointType::controllers) {
+        const bool is_known = request.endpoint_type == protocol::EndpointType::brokers;
         response.error_code =
             is_known ? WireError::mismatched_endpoint_type : WireError::unsupported_endpoint_type;
         response.error_message =

@@ -33,7 +33,7 @@ void LogLoader::read() {
     next_ = std::max(next_, source_.replicas.find(source_.partition)->log_start);
     if (next_ >= source_.log.end()) return done_();
     const bool is_small = is_forced(runtime_, runtime::RarePath::small_load_batch);
-    replication::FetchRequest request{.reader = {.node = NodeId(-2)}};
+    replication::FetchRequest request{.reader = {.node = debugging_replica}};
     request.partitions.push_back({.partition = source_.partition,
                                   .offset = next_,
                                   .current_leader_epoch = source_.epoch,

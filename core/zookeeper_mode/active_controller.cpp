@@ -194,7 +194,7 @@ void ActiveController::shut_down(const protocol::ControlledShutdownRequest& requ
     // broker would also count as shutting down, and could not join them again until its next
     // restart.
     if (broker == nullptr ||
-        (request.broker_epoch != BrokerEpoch(-1) && request.broker_epoch < broker->epoch)) {
+        (request.broker_epoch != no_broker_epoch && request.broker_epoch < broker->epoch)) {
         current_->refuse(broker == nullptr ? WireError::broker_not_available
                                            : WireError::stale_broker_epoch);
         return finish();

@@ -93,7 +93,7 @@ public:
             refusal(protocol::api_name(Command::key),
                     {request.controller_id, request.controller_epoch, request.broker_epoch});
         if (response.error_code != WireError::none) return response;
-        CHECK(request.broker_epoch == BrokerEpoch(-1) || request.broker_epoch >= self_.epoch,
+        CHECK(request.broker_epoch == no_broker_epoch || request.broker_epoch >= self_.epoch,
               "the request is not meant for an earlier registration");
         response = cache_->take(request);
         if constexpr (std::is_same_v<Command, protocol::StopReplicaRequest>) {
@@ -125,7 +125,7 @@ public:
         if (election_) election_->set_previous_epoch(self_.epoch);
     }
 
-    BrokerEpoch complete_epoch() const { return self_.previous_epoch.value_or(BrokerEpoch(-1)); }
+    BrokerEpoch complete_epoch() const { return self_.previous_epoch.value_or(no_broker_epoch); }
 
     SessionId session() const { return session_.id(); }
 
@@ -254,7 +254,7 @@ private:
         // broker's last shutdown would stop the replicas that it has just started. Each
         // registration has a higher epoch than the last, so that request has a lower one. take()
         // asserts it.
-        if (sender.broker_epoch != BrokerEpoch(-1) && sender.broker_epoch < self_.epoch)
+        if (sender.broker_epoch != no_broker_epoch && sender.broker_epoch < self_.epoch)
             return WireError::stale_broker_epoch;
         // ZooKeeper cannot fence requests that are on their way. Suppose that controller 1 begins
         // to delete topic t and is paused. Controller 2 completes the deletion, and t is created
@@ -316,7 +316,7 @@ private:
             fmt::format("registered as {} with broker epoch {}", paths::broker(self_.id), epoch));
         cache_->set_own_epoch(epoch);
         publish();
-        if (before != BrokerEpoch(-1)) return drop_deleted_topics();
+        if (before != no_broker_epoch) return drop_deleted_topics();
         failed_ = {};
         listener_.on_registered();
     }

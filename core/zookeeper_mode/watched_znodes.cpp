@@ -35,7 +35,7 @@ std::vector<metadata::Record> records_of(const StoredCluster& cluster) {
     }
     if (cluster.next_producer_id)
         records.emplace_back(
-            protocol::ProducerIdsRecord{no_node, BrokerEpoch(-1), *cluster.next_producer_id});
+            protocol::ProducerIdsRecord{no_node, no_broker_epoch, *cluster.next_producer_id});
     return records;
 }
 

@@ -69,9 +69,8 @@ private:
         CHECK(reply.has_value(), "the server has sent an invalid reply to request {}", xid);
         if (xid > 0) operations_.erase(xid);
         owner_.checks_.see_reply(link_, *reply);
-        constexpr zookeeper::Error session_moved{-118};
         std::optional<std::string> stuck;
-        if (reply->error == session_moved && std::exchange(has_moved_, true))
+        if (reply->error == zookeeper::Error::session_moved && std::exchange(has_moved_, true))
             stuck = "a connection stays open, and rejects write after write with SessionMoved";
         if (xid > 0) owner_.checks_.report(property::ensemble_serves, stuck);
     }

@@ -404,7 +404,8 @@ const char* wrong_epoch(const Transaction& before, const Transaction& after, boo
         return before.producer.epoch < epoch_max ? "changes its producer id too early" : nullptr;
     if (after.producer.epoch < before.producer.epoch) return "returns to a lower epoch";
     const bool must_fence =
-        has_timed_out || (is_prepared(after.phase) && after.client_version >= 2);
+        has_timed_out || (is_prepared(after.phase) &&
+                          after.client_version >= coordinator::transaction::epoch_bump_version);
     const bool keeps_epoch = after.producer == before.producer && after.producer.epoch <= epoch_max;
     return must_fence && keeps_epoch ? "ends a transaction without a new epoch" : nullptr;
 }

@@ -14,8 +14,6 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr std::int8_t endpoint_type_of_brokers = 1;
-constexpr std::int8_t endpoint_type_controllers = 2;
 constexpr Duration cluster_check_timeout = Duration::seconds(2);
 constexpr Duration cluster_check_pause = Duration::milliseconds(200);
 constexpr Duration cluster_watch_pause = Duration::seconds(1);
@@ -95,8 +93,8 @@ void ClusterCheck::watch(UniqueFunction<bool()> has_leader, runtime::IoDone<void
 // This node does not listen yet, so a response comes from another process.
 void ClusterCheck::check_advertised() {
     for (const auto* group : {&config_.listeners, &config_.quorum.listeners}) {
-        const std::int8_t type =
-            group == &config_.listeners ? endpoint_type_of_brokers : endpoint_type_controllers;
+        const auto type = group == &config_.listeners ? protocol::EndpointType::brokers
+                                                      : protocol::EndpointType::controllers;
         for (const broker::ListenerAddress& listener : *group) {
             if (listener.advertised.port == 0 || listener.advertised == listener.bind.endpoint)
                 continue;
@@ -142,7 +140,7 @@ std::string ClusterCheck::client_port_mistake(const runtime::Endpoint& at) const
 }
 
 void ClusterCheck::request(const runtime::Endpoint& at,
-                           std::int8_t endpoint_type,
+                           protocol::EndpointType endpoint_type,
                            UniqueFunction<void(const Described&)> then) {
     using Cluster = protocol::DescribeClusterResponse;
     clients_.push_back(std::make_unique<rpc::Client>(runtime_, at, rpc::ClientConfig()));
@@ -160,7 +158,7 @@ void ClusterCheck::begin_round() {
     mistakes_.clear();
     pending_count_ = addresses_.size();
     for (const runtime::Endpoint& at : addresses_)
-        request(at, endpoint_type_controllers, [this, at](const Described& response) {
+        request(at, protocol::EndpointType::controllers, [this, at](const Described& response) {
             receive(at, response);
         });
 }
@@ -300,7 +298,7 @@ void ClusterCheck::check_own_id(const protocol::DescribeClusterResponse& cluster
     if (is_reused) return finish(std::nullopt);
     const runtime::Endpoint at{.host = same_id->host,
                                .port = static_cast<std::uint16_t>(same_id->port)};
-    request(at, endpoint_type_controllers, [this, at](const Described& response) {
+    request(at, protocol::EndpointType::controllers, [this, at](const Described& response) {
         if (!response || response->cluster_id != directory_.cluster_id) return finish(std::nullopt);
         finish(
             fmt::format("node.id {} belongs to the controller that runs at {}; choose an id that "

@@ -44,7 +44,7 @@ private:
 
     std::string client_port_mistake(const runtime::Endpoint& at) const;
     void request(const runtime::Endpoint& at,
-                 std::int8_t endpoint_type,
+                 protocol::EndpointType endpoint_type,
                  UniqueFunction<void(const Described&)> then);
     void check_advertised();
     void receive_advertised(const broker::ListenerAddress& listener, const Described& response);

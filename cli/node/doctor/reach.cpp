@@ -67,7 +67,6 @@ using Descriptions = std::map<runtime::Endpoint, protocol::DescribeClusterRespon
 // The responses of those that respond. Invalid settings of security have a finding of their own.
 Descriptions ask_controllers(broker::Config config, const Addresses& addresses) {
     using Response = protocol::DescribeClusterResponse;
-    constexpr std::int8_t of_controllers = 2;
     const auto security = read_node_security(config, "security");
     if (!security) return {};
     os::OsNode node({});
@@ -78,12 +77,14 @@ Descriptions ask_controllers(broker::Config config, const Addresses& addresses) 
     std::list<rpc::Client> clients;
     for (const runtime::Endpoint& address : addresses) {
         clients.emplace_back(runtime, address, rpc::ClientConfig())
-            .send<Response>(protocol::DescribeClusterRequest{.endpoint_type = of_controllers},
-                            {.timeout = reach_timeout, .version_min = protocol::Version(1)},
-                            [&, address](Expected<rpc::Answered<Response>, rpc::RpcError> got) {
-                                --pending_count;
-                                if (got) described[address] = std::move(got->response);
-                            });
+            .send<Response>(
+                protocol::DescribeClusterRequest{.endpoint_type =
+                                                     protocol::EndpointType::controllers},
+                {.timeout = reach_timeout, .version_min = protocol::Version(1)},
+                [&, address](Expected<rpc::Answered<Response>, rpc::RpcError> got) {
+                    --pending_count;
+                    if (got) described[address] = std::move(got->response);
+                });
     }
     node.run_until([&] { return pending_count == 0; }, reach_timeout);
     return described;

@@ -18,9 +18,6 @@ namespace {
 using client::ClientError;
 using protocol::WireError;
 
-// Followers answer a request with this replica id, too.
-constexpr NodeId comparing_tool{-2};
-
 struct BatchDigest {
     Offset end;
     LeaderEpoch epoch;
@@ -106,7 +103,7 @@ private:
 
     Expected<Offset, ClientError> local_start(NodeId node) {
         protocol::ListOffsetsRequest request;
-        request.replica_id = comparing_tool;
+        request.replica_id = debugging_replica;
         request.topics.push_back({partition_.topic,
                                   {{.partition_index = partition_.partition,
                                     .timestamp = protocol::earliest_local_timestamp}}});
@@ -120,7 +117,7 @@ private:
 
     Expected<ReplicaWindow, ClientError> fetch(NodeId node, Offset from) {
         protocol::FetchRequest request;
-        request.replica_id = comparing_tool;
+        request.replica_id = debugging_replica;
         request.topics.push_back({partition_.topic,
                                   {},
                                   {{.partition = partition_.partition,

@@ -104,7 +104,7 @@ std::vector<storage::PartitionName> report_missing_folders(const storage::Opened
 }
 
 BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink) {
-    if (!opened.clean_shutdown) return BrokerEpoch(-1);
+    if (!opened.clean_shutdown) return no_broker_epoch;
     // After a clean shutdown the recovery points are the log ends.
     storage::OffsetCheckpoint missing =
         opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
@@ -119,7 +119,7 @@ BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runti
                fmt::format("files of partition {} were removed since the last shutdown; "
                            "registering as after a crash, so that complete replicas lead first",
                            storage::partition_directory_name(missing.begin()->first)));
-    return BrokerEpoch(-1);
+    return no_broker_epoch;
 }
 
 DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,

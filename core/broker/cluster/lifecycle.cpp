@@ -99,7 +99,7 @@ struct Lifecycle::Stepper {
             // The controller has no such registration, so the broker registers again. Repeating the
             // old epoch would leave it fenced for ever: the controller rejects that epoch, because
             // it cannot distinguish this process from a predecessor with delayed requests.
-            state.epoch = BrokerEpoch(-1);
+            state.epoch = no_broker_epoch;
             state.is_fenced = true;
             return retry();
         }
@@ -139,7 +139,7 @@ struct Lifecycle::Stepper {
     void on(const LeaveAsked&) {
         if (is_over() || state.stage == LifeStage::leaving) return;
         // Without a registration there is nothing to shut down.
-        if (state.epoch == BrokerEpoch(-1)) return enter(LifeStage::gone);
+        if (state.epoch == no_broker_epoch) return enter(LifeStage::gone);
         enter(LifeStage::leaving);
         state.deadline = now + timing.leave_timeout;
         state.next_ask = now;
@@ -149,7 +149,7 @@ struct Lifecycle::Stepper {
         if (now < state.deadline) return;
         state.deadline = Instant::never();
         if (state.stage == LifeStage::leaving) return enter(LifeStage::gone);
-        if (state.epoch != BrokerEpoch(-1)) return;
+        if (state.epoch != no_broker_epoch) return;
         const bool is_duplicate = state.refusal == WireError::duplicate_broker_registration;
         fail(is_duplicate ? state.refusal : WireError::request_timed_out);
     }
@@ -159,7 +159,7 @@ struct Lifecycle::Stepper {
             state.has_news = false;
             state.is_asking = true;
             state.next_ask = Instant::never();
-            if (state.epoch == BrokerEpoch(-1)) {
+            if (state.epoch == no_broker_epoch) {
                 fx.ask = Register{};
             } else {
                 const bool is_leaving = state.stage == LifeStage::leaving;

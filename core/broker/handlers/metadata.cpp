@@ -234,8 +234,6 @@ private:
     bool is_malformed_ = false;
 };
 
-constexpr std::int8_t endpoint_type_brokers = 1;
-
 using DescribePartitions = protocol::DescribeTopicPartitionsResponse;
 
 DescribePartitions::Partition describe_page_entry(const metadata::PartitionState& state,
@@ -317,13 +315,13 @@ void handle_metadata(Reactor& reactor, Call<protocol::MetadataRequest> call) {
 void handle_describe_cluster(Reactor& reactor, Call<protocol::DescribeClusterRequest> call) {
     protocol::DescribeClusterResponse response;
     response.endpoint_type = call.body.endpoint_type;
-    if (call.body.endpoint_type != endpoint_type_brokers) {
-        const bool is_known = call.body.endpoint_type == 2;  // controllers
+    if (call.body.endpoint_type != protocol::EndpointType::brokers) {
+        const bool is_known = call.body.endpoint_type == protocol::EndpointType::controllers;
         response.error_code =
             is_known ? WireError::mismatched_endpoint_type : WireError::unsupported_endpoint_type;
         response.error_message =
             fmt::format("a broker's listener only supports endpoint type 1 (brokers), not type {}",
-                        call.body.endpoint_type);
+                        static_cast<int>(call.body.endpoint_type));
         return call.answer(response);
     }
     response.cluster_id = reactor.cluster_id();

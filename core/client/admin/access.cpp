@@ -82,10 +82,11 @@ std::int8_t mechanism_of(const runtime::Credentials& user) {
 }  // namespace
 
 void describe_acls(Retries& retries, ClientDone<Acls> done) {
-    const protocol::DescribeAclsRequest all{.resource_type_filter = 1,
-                                            .pattern_type_filter = 1,
-                                            .operation = 1,
-                                            .permission_type = 1};
+    const protocol::DescribeAclsRequest all{
+        .resource_type_filter = std::int8_t(protocol::ResourceType::any),
+        .pattern_type_filter = std::int8_t(protocol::PatternType::any),
+        .operation = std::int8_t(protocol::AclOperation::any),
+        .permission_type = std::int8_t(protocol::Permission::any)};
     retries.ask<protocol::DescribeAclsResponse, Acls>(all, &described_in, std::move(done));
 }
 

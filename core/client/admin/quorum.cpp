@@ -16,9 +16,6 @@ namespace {
 
 using protocol::WireError;
 
-constexpr std::int8_t of_brokers = 1;
-constexpr std::int8_t of_controllers = 2;
-
 std::optional<WallTime> time_of(std::int64_t timestamp) {
     if (timestamp < 0) return std::nullopt;
     return WallTime::from_milliseconds(timestamp);
@@ -137,8 +134,9 @@ public:
         return found;
     }
 
-    std::int8_t endpoint_type() const {
-        return kind_ == BootstrapKind::brokers ? of_brokers : of_controllers;
+    protocol::EndpointType endpoint_type() const {
+        return kind_ == BootstrapKind::brokers ? protocol::EndpointType::brokers
+                                               : protocol::EndpointType::controllers;
     }
 
     std::int32_t timeout_ms() const {
@@ -261,7 +259,7 @@ private:
     void learn(std::uint64_t number) {
         has_learned_ = true;
         protocol::DescribeClusterRequest request;
-        request.endpoint_type = of_controllers;
+        request.endpoint_type = protocol::EndpointType::controllers;
         using Got = Expected<rpc::Answered<protocol::DescribeClusterResponse>, rpc::RpcError>;
         connection_at(candidate())
             .send<protocol::DescribeClusterResponse>(

@@ -18,8 +18,6 @@ namespace {
 
 using protocol::WireError;
 
-// Allows ListOffsets to read the log end of a follower (Kafka: DEBUGGING_REPLICA_ID).
-constexpr NodeId debugging_replica{-2};
 constexpr std::int64_t log_end_timestamp = -1;
 
 std::int32_t timeout_ms(const Cluster& cluster) {

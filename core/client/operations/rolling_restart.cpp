@@ -74,7 +74,7 @@ void RollingRestart::confirm(const Action& action) {
 // new broker epoch rules that out. For nodes without one, the command must wait.
 bool RollingRestart::has_restarted(const Inspection& now) {
     if (const auto broker = now.brokers.find(turn_->node); broker != now.brokers.end())
-        return broker->second.is_up() && (turn_->epoch == BrokerEpoch(-1) ||
+        return broker->second.is_up() && (turn_->epoch == no_broker_epoch ||
                                           broker->second.status.broker_epoch != turn_->epoch);
     const QuorumReplica* const voter = now.quorum ? now.quorum->find_voter(turn_->node) : nullptr;
     const QuorumReplica* const leader =

@@ -29,7 +29,7 @@ std::vector<AlterPartitionRequest::BrokerState> wanted_isr(
     for (const NodeId id : wanted.new_isr) {
         states.emplace_back();
         states.back().broker_id = id;
-        states.back().broker_epoch = BrokerEpoch(-1);
+        states.back().broker_epoch = no_broker_epoch;
     }
     return states;
 }
@@ -52,7 +52,7 @@ std::vector<NodeId> ids_of(const std::vector<AlterPartitionRequest::BrokerState>
 bool is_eligible(const Image& image, const AlterPartitionRequest::BrokerState& state) {
     const Broker* broker = image.find_broker(state.broker_id);
     if (broker == nullptr || !is_active(image, state.broker_id)) return false;
-    return state.broker_epoch == BrokerEpoch(-1) || state.broker_epoch == broker->epoch;
+    return state.broker_epoch == no_broker_epoch || state.broker_epoch == broker->epoch;
 }
 
 // Compares the leader's view of the partition with the image.

@@ -284,7 +284,7 @@ std::optional<protocol::PartitionChangeRecord> Controller::withdrawal(
     // Fetch was up to date. Naming the leader again raises the epoch, which voids that Fetch.
     const bool keeps_leader = before.leader != no_node && before.leader != sender;
     if (change && keeps_leader && !options_.is_zookeeper_mode && !has_directory_ids(image_) &&
-        change->leader == protocol::PartitionChangeRecord().leader)
+        change->leader == protocol::leader_unchanged)
         change->leader = before.leader;
     return change;
 }

@@ -153,7 +153,7 @@ Finding accepted_finding(const Image& before,
     }
     for (const auto& state : wanted.new_isr_with_epochs) {
         const Broker* broker = before.find_broker(state.broker_id);
-        const bool is_meant = broker != nullptr && (state.broker_epoch == BrokerEpoch(-1) ||
+        const bool is_meant = broker != nullptr && (state.broker_epoch == no_broker_epoch ||
                                                     state.broker_epoch == broker->epoch);
         if (!is_meant) return "replica-sets: another incarnation joined an ISR";
         const bool joins = !contains(known->isr, state.broker_id);

@@ -44,7 +44,7 @@ void Controller::hand_over(const protocol::AlterPartitionRequest& request, Recor
         // Naming the leader raises the leader epoch. Otherwise the leader would remember that the
         // follower was caught up a moment ago, and take it back at once. The scenario
         // `stalled-voters` checks it.
-        const bool keeps_leader = change->leader == protocol::PartitionChangeRecord().leader;
+        const bool keeps_leader = change->leader == protocol::leader_unchanged;
         if (keeps_leader) change->leader = before->leader;
         records.emplace_back(std::move(*change));
     }

@@ -13,9 +13,6 @@ namespace {
 // This is more than any cluster has, and limits what a corrupt record can allocate.
 constexpr std::int32_t partitions_per_topic_max = 1'000'000;
 
-// This value stands for "unchanged" in a PartitionChangeRecord.
-constexpr NodeId leader_unchanged{-2};
-
 }  // namespace
 
 void ImageDelta::apply(const Record& record) {
@@ -252,7 +249,7 @@ void apply_change(PartitionState& partition, const protocol::PartitionChangeReco
     // and would not truncate where the logs differ (KIP-101). The invariants `partition-epochs` and
     // `leader-epochs` check it.
     ++partition.partition_epoch;
-    if (change.leader == leader_unchanged) return;
+    if (change.leader == protocol::leader_unchanged) return;
     partition.leader = change.leader;
     ++partition.leader_epoch;
 }

@@ -5,14 +5,8 @@
 
 namespace glasslog::raft {
 
-namespace {
-
-constexpr NodeId repairing_replica{-2};
-
-}  // namespace
-
 bool is_for_repair(const FetchRequest& request) {
-    return request.replica.id == repairing_replica && request.epoch == LeaderEpoch(0);
+    return request.replica.id == debugging_replica && request.epoch == LeaderEpoch(0);
 }
 
 Repairer::Repairer(const runtime::Runtime& runtime,
@@ -55,7 +49,7 @@ void Repairer::ask(Offset from, runtime::IoDone<Bytes> done) {
     current_ %= peers_.size();
     const Uuid directory = directory_at(peers_[current_]);
     const FetchRequest request{.epoch = LeaderEpoch(0),
-                               .replica = {repairing_replica, directory},
+                               .replica = {debugging_replica, directory},
                                .offset = from,
                                .last_fetched_epoch = LeaderEpoch(0)};
     auto answered =

@@ -17,7 +17,6 @@ constexpr Duration repair_interval = Duration::milliseconds(100);
 constexpr Duration repair_backoff_max = Duration::seconds(2);
 constexpr Duration repair_request_timeout = Duration::seconds(3);
 constexpr std::size_t running_repair_count_max = 8;  // each copies a segment
-constexpr NodeId repairing_reader{-2};
 
 // The advice to give up records waits for a handover or an election, which usually make it
 // needless.
@@ -26,7 +25,7 @@ constexpr Duration advice_delay = Duration::seconds(15);
 protocol::FetchRequest request_for_batches(const PartitionId& id, Offset from) {
     constexpr auto bytes_max = static_cast<std::int32_t>(storage::chunk_bytes_max);
     protocol::FetchRequest request;
-    request.replica_id = request.replica_state.replica_id = repairing_reader;
+    request.replica_id = request.replica_state.replica_id = debugging_replica;
     request.max_bytes = bytes_max;
     request.session_epoch = -1;
     request.topics.emplace_back().topic_id = id.topic;

@@ -121,7 +121,7 @@ struct Reader {
     bool is_follower() const { return node.value() >= 0; }
 
     // A tool asks one replica for its log end. Followers answer it, too.
-    bool is_tool() const { return node.value() == -2; }
+    bool is_tool() const { return node == debugging_replica; }
 };
 
 // Describes one partition of a Fetch. Only a follower sets log_start, to its own. An epoch of -1 is

@@ -30,7 +30,7 @@ inline bool may_be_sender(const Uuid& incarnation, std::string_view rack_id) {
 // The epoch -1 is unknown, and matches every other: old followers send no broker epoch, and in
 // ZooKeeper mode only the controller has those of other brokers.
 inline bool may_be_same(BrokerEpoch one, BrokerEpoch other) {
-    return one == BrokerEpoch(-1) || other == BrokerEpoch(-1) || one == other;
+    return one == no_broker_epoch || other == no_broker_epoch || one == other;
 }
 
 }  // namespace glasslog::replication

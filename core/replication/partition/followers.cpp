@@ -134,7 +134,7 @@ void Stepper::propose(std::vector<NodeId> isr) {
         // has returned with an empty disk could join by a request that was sent before its crash
         // (KIP-903). The property `leader-candidate-complete` checks it.
         change.isr.push_back(
-            {node, follower == nullptr ? BrokerEpoch(-1) : follower->broker_epoch});
+            {node, follower == nullptr ? no_broker_epoch : follower->broker_epoch});
     }
     effects_.alter_isr = std::move(change);
     state_.proposed = ProposedIsr{std::move(isr)};
@@ -190,7 +190,7 @@ void Stepper::on(const IsrAltered& event) {
 void Stepper::revoke_proposal() {
     AlterIsr change{state_.leader_epoch, state_.partition_epoch, {}};
     for (const NodeId node : state_.isr)
-        change.isr.push_back({node, BrokerEpoch(-1)});  // nobody joins, so no process is named
+        change.isr.push_back({node, no_broker_epoch});  // nobody joins, so no process is named
     effects_.alter_isr = std::move(change);
     state_.proposed->is_revoked = true;
 }

@@ -256,8 +256,7 @@ void Member::answer_write(Instant now, const Command& command, const Outcome& ou
         // rest of this branch is the planted mistake of keeping it open.
         if (options_.rules.moved == MovedRule::closes_connection) return close(client->id);
         const RequestHeader header = peek_request(command.payload.view()).value_or(RequestHeader{});
-        constexpr Error session_moved{-118};
-        answer = {header.op, header.xid, tree_.state().zxid, session_moved};
+        answer = {header.op, header.xid, tree_.state().zxid, Error::session_moved};
     }
     reply(*client, answer, now - take_unanswered(*client));
 }

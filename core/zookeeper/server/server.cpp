@@ -147,7 +147,7 @@ public:
             // `OnlyAServerThatHasNotFailedMarksItsStopAsClean` checks it.
             if (!is_clean || has_failed_) return done();
             directory_.close_clean(
-                BrokerEpoch(-1),
+                no_broker_epoch,
                 [done = std::move(done)](const Expected<void, IoError>&) mutable { done(); });
         }));
     }
@@ -213,7 +213,7 @@ private:
     // `test_a_changed_bit_in_the_log_of_zookeeper_stops_every_start` checks it.
     void refuse_log(IoError error) {
         if (!was_clean_) return fail(std::move(error));
-        directory_.close_clean(BrokerEpoch(-1),
+        directory_.close_clean(no_broker_epoch,
                                gate_.wrap([this, error](const auto&) { fail(error); }));
     }
 

@@ -48,6 +48,8 @@ std::string name(Error error) {
             return "InvalidACL";
         case Error::auth_failed:
             return "AuthFailed";
+        case Error::session_moved:
+            return "SessionMoved";
         case Error::not_read_only:
             return "NotReadOnly";
         case Error::no_watcher:

@@ -78,6 +78,7 @@ enum class Error : std::int32_t {
     session_expired = -112,
     invalid_acl = -114,
     auth_failed = -115,
+    session_moved = -118,
     not_read_only = -119,
     no_watcher = -121,
     reconfig_disabled = -123,

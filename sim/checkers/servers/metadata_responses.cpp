@@ -226,9 +226,8 @@ void check_described_partitions(const Exchange& exchange) {
 
 void check_described_cluster(const Exchange& exchange) {
     const auto& response = exchange.response_to<protocol::DescribeClusterRequest>();
-    constexpr std::int8_t brokers_type = 1;
     if (!exchange.has_same_image() || response.error_code != WireError::none ||
-        response.endpoint_type != brokers_type)
+        response.endpoint_type != protocol::EndpointType::brokers)
         return;
     std::vector<MetadataResponse::Broker> unfenced;
     for (const auto& shown : response.brokers) {

@@ -28,7 +28,7 @@ ControllerHost::ControllerHost(const WorldOptions& options)
     replay(controller_.bootstrap());
     ignore(controller_.begin(Instant()), "no time passes for the controller");
     for (int id = 1; id <= options.brokers; ++id) {
-        const BrokerEpoch epoch = enroll(NodeId(id), BrokerEpoch(-1));
+        const BrokerEpoch epoch = enroll(NodeId(id), no_broker_epoch);
         beat(NodeId(id), epoch, controller_.state().offset, false);
     }
     create_topic(options);

@@ -29,7 +29,7 @@ bool is_active_broker(const metadata::BrokerPtr& broker) {
 // The broker epoch of the last Fetch that this leader accepted from a follower.
 BrokerEpoch accepted_epoch(const replication::State& leader, NodeId node) {
     const auto follower = std::ranges::find(leader.followers, node, &replication::Follower::node);
-    return follower == leader.followers.end() ? BrokerEpoch(-1) : follower->broker_epoch;
+    return follower == leader.followers.end() ? no_broker_epoch : follower->broker_epoch;
 }
 
 }  // namespace
@@ -360,7 +360,7 @@ bool World::beat(Broker& broker) {
 bool World::fence(Broker& broker, bool is_former) {
     const metadata::BrokerPtr known = controller_.latest().broker(broker.id);
     const BrokerEpoch epoch = is_former ? broker.former_epoch : known->epoch;
-    if (known->is_fenced || epoch == BrokerEpoch(-1)) return false;
+    if (known->is_fenced || epoch == no_broker_epoch) return false;
     controller_.fence(broker.id, epoch);
     check_metadata();
     return true;

@@ -337,7 +337,7 @@ void World::end_process(Broker& broker) {
 bool World::start(Broker& broker) {
     if (broker.is_up) return false;
     broker.former_epoch = broker.epoch;
-    broker.epoch = controller_.enroll(broker.id, broker.is_clean ? broker.epoch : BrokerEpoch(-1));
+    broker.epoch = controller_.enroll(broker.id, broker.is_clean ? broker.epoch : no_broker_epoch);
     broker.is_up = true;
     broker.seen = controller_.versions().size() - 1;
     for (std::size_t index = 0; index < static_cast<std::size_t>(options_.partitions); ++index)

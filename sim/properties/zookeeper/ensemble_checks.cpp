@@ -15,8 +15,7 @@ bool changes_tree(OpCode op) {
 
 // A server can return these errors without the log, and without the tree.
 bool is_refusal(Error error) {
-    constexpr Error session_moved{-118};
-    return error == session_moved || error == Error::bad_arguments ||
+    return error == Error::session_moved || error == Error::bad_arguments ||
            error == Error::marshalling_error || error == Error::unimplemented ||
            error == Error::not_read_only || error == Error::invalid_acl ||
            error == Error::throttled;

@@ -40,7 +40,7 @@ protected:
     std::vector<std::pair<NodeId, std::int32_t>> describe(const std::string& listener) {
         const protocol::Version version(1);
         protocol::DescribeClusterRequest request;
-        request.endpoint_type = 2;
+        request.endpoint_type = protocol::EndpointType::controllers;
         std::vector<std::pair<NodeId, std::int32_t>> nodes;
         const bool is_taken = apis_.serve(
             {request.key, version, {}, listener},

@@ -74,7 +74,7 @@ void FakeController::describe_quorum(rpc::Request& request) const {
 
 void FakeController::describe_cluster(rpc::Request& request) const {
     protocol::DescribeClusterResponse response;
-    response.endpoint_type = 2;
+    response.endpoint_type = protocol::EndpointType::controllers;
     response.cluster_id = quorum_.cluster_id;
     response.controller_id = quorum_.leader;
     for (const auto& [id, endpoint] : quorum_.voters)

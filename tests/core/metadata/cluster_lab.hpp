@@ -108,7 +108,7 @@ public:
     // -1 if it is not registered.
     BrokerEpoch epoch_of(int id) const {
         const Broker* broker = image().find_broker(NodeId(id));
-        return broker == nullptr ? BrokerEpoch(-1) : broker->epoch;
+        return broker == nullptr ? no_broker_epoch : broker->epoch;
     }
 
     // ------------------------------------------------------------------------------------- topics

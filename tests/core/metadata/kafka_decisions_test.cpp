@@ -91,7 +91,7 @@ Operation registration(const Image& image, const RegisterBrokerRecord& record) {
     request.log_dirs = record.log_dirs;
     Operation operation{"registration", {}};
     const Broker* before = image.find_broker(record.broker_id);
-    for (const BrokerEpoch previous : {BrokerEpoch(-1), before ? before->epoch : BrokerEpoch(-1)}) {
+    for (const BrokerEpoch previous : {no_broker_epoch, before ? before->epoch : no_broker_epoch}) {
         request.previous_broker_epoch = previous;
         operation.requests.emplace_back(request);
     }

@@ -16,7 +16,7 @@ namespace glasslog::metadata::test {
 inline protocol::BrokerRegistrationRequest registration_of(NodeId id,
                                                            std::uint64_t incarnation,
                                                            std::vector<Uuid> directories,
-                                                           BrokerEpoch previous = BrokerEpoch(-1)) {
+                                                           BrokerEpoch previous = no_broker_epoch) {
     protocol::BrokerRegistrationRequest request;
     request.broker_id = id;
     request.cluster_id = "cluster";

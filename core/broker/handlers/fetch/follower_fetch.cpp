@@ -252,7 +252,7 @@ void fetch_as_follower(Reactor& reactor, Call<FetchRequest> call) {
     // A leader rejects all epochs below the highest that it has accepted, so this one must be real.
     // With a forged, higher epoch, one Fetch would lock the real follower out.
     const metadata::Broker* const broker = reactor.image().find_broker(follower_of(call));
-    const bool has_epoch = broker != nullptr && broker->epoch != BrokerEpoch(-1);
+    const bool has_epoch = broker != nullptr && broker->epoch != no_broker_epoch;
     if (has_epoch && call.body.replica_state.replica_epoch > broker->epoch)
         return refuse(call, WireError::broker_id_not_registered);
     FollowerSessions& sessions = reactor.follower_sessions();

@@ -37,7 +37,7 @@ Violation check_change(const Transaction& before, const Transaction& after) {
     if (!has_same_id && before.producer.epoch < epoch_max) return "NewIdOnlyWhenExhausted";
     if (before.phase == Phase::ongoing && !includes(after.partitions, before.partitions))
         return "PartitionsKeptUntilComplete";
-    if (is_prepared(after.phase) && after.client_version >= 2 &&
+    if (is_prepared(after.phase) && after.client_version >= epoch_bump_version &&
         after.producer == before.producer && before.producer.epoch <= epoch_max)
         return "OneEpochPerTransaction";
     return std::nullopt;

@@ -7,8 +7,6 @@
 namespace glasslog::coordinator::transaction {
 namespace {
 
-constexpr std::int16_t epoch_bump_version = 2;
-
 // The value of Record::replaced when a new producer has caused an abort. The epoch of that abort is
 // then not meant for the old producer.
 constexpr Producer nobody;

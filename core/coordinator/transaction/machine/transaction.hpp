@@ -67,6 +67,9 @@ struct Producer {
 // The indexes of partitions, by the name of their topic. No set is empty.
 using Partitions = std::map<std::string, std::set<PartitionIndex>>;
 
+// From this transaction.version on, the markers have a higher epoch than the records (KIP-890).
+inline constexpr std::int16_t epoch_bump_version = 2;
+
 struct Transaction {
     Producer producer;
     ProducerId previous_id = no_producer_id;  // producer.id of the previous record
@@ -76,7 +79,7 @@ struct Transaction {
     Partitions partitions;
     WallTime updated;
     WallTime started;
-    std::int16_t client_version = 0;  // is 2 if the markers have a higher epoch than the records
+    std::int16_t client_version = 0;  // 0, or the transaction.version that its producer uses
 
     friend bool operator==(const Transaction&, const Transaction&) = default;
 };

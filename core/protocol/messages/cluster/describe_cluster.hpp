@@ -8,7 +8,9 @@
 
 namespace glasslog::protocol {
 
-// endpoint_type: 1 brokers, 2 controllers.
+// A peer may send other values (KIP-919).
+enum class EndpointType : std::int8_t { brokers = 1, controllers = 2 };
+
 struct DescribeClusterRequest {
     static constexpr std::string_view message_name = "DescribeClusterRequest";
     static constexpr MessageKind kind = MessageKind::request;
@@ -19,7 +21,7 @@ struct DescribeClusterRequest {
     static constexpr Version flexible_from{0};
 
     bool include_cluster_authorized_operations = false;
-    std::int8_t endpoint_type = 1;
+    EndpointType endpoint_type = EndpointType::brokers;
     bool include_fenced_brokers = false;
 
     static void walk(auto& self, auto& w) {
@@ -61,7 +63,7 @@ struct DescribeClusterResponse {
     std::int32_t throttle_time_ms = 0;
     WireError error_code = WireError::none;
     std::optional<std::string> error_message;
-    std::int8_t endpoint_type = 1;
+    EndpointType endpoint_type = EndpointType::brokers;
     std::string cluster_id;
     NodeId controller_id{-1};
     std::vector<Broker> brokers;

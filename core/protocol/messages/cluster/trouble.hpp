@@ -8,7 +8,8 @@
 namespace glasslog::protocol {
 
 // The comments name the subject and the amount. Errors and hits are reported for a while after the
-// last one, with their number since the start of the broker.
+// last one, with their number since the start of the broker. The numbers go over the wire, so new
+// kinds belong at the end.
 enum class TroubleKind : std::int8_t {
     damaged_replica,      // the partition
     uncleanable_replica,  // the partition

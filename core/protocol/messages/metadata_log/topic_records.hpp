@@ -68,7 +68,9 @@ struct PartitionRecord {
     friend bool operator==(const PartitionRecord&, const PartitionRecord&) = default;
 };
 
-// A partition changes. Absent fields are unchanged. leader -2: unchanged, -1: no leader.
+inline constexpr NodeId leader_unchanged{-2};
+
+// A partition changes. Absent fields are unchanged. `leader` can be leader_unchanged or no_node.
 struct PartitionChangeRecord {
     static constexpr std::string_view message_name = "PartitionChangeRecord";
     static constexpr MessageKind kind = MessageKind::metadata;
@@ -79,7 +81,7 @@ struct PartitionChangeRecord {
     PartitionIndex partition_id{-1};
     Uuid topic_id;
     std::optional<std::vector<NodeId>> isr;
-    NodeId leader{-2};
+    NodeId leader = leader_unchanged;
     std::optional<std::vector<NodeId>> replicas;
     std::optional<std::vector<NodeId>> removing_replicas;
     std::optional<std::vector<NodeId>> adding_replicas;
@@ -92,7 +94,7 @@ struct PartitionChangeRecord {
         w.field("partition_id", self.partition_id);
         w.field("topic_id", self.topic_id);
         w.array("isr", self.isr, tagged(0) | nullable());
-        w.field("leader", self.leader, tagged(1, -2));
+        w.field("leader", self.leader, tagged(1, leader_unchanged.value()));
         w.array("replicas", self.replicas, tagged(2) | nullable());
         w.array("removing_replicas", self.removing_replicas, tagged(3) | nullable());
         w.array("adding_replicas", self.adding_replicas, tagged(4) | nullable());

@@ -44,7 +44,7 @@ struct OffsetForLeaderEpochRequest {
         friend bool operator==(const Topic&, const Topic&) = default;
     };
 
-    NodeId replica_id{-2};
+    NodeId replica_id = debugging_replica;
     std::vector<Topic> topics;
 
     static void walk(auto& self, auto& w) {

@@ -108,7 +108,7 @@ std::vector<AlterCase> alter_cases() {
          WireError::ineligible_replica},
         {"a member without a broker epoch",
          {1, 2},
-         [](Request& r) { only(r).new_isr_with_epochs[1].broker_epoch = BrokerEpoch(-1); },
+         [](Request& r) { only(r).new_isr_with_epochs[1].broker_epoch = no_broker_epoch; },
          WireError::none},
     };
 }
@@ -648,7 +648,7 @@ TEST_F(PartitionsTest, ANewMinInsyncReplicasKeepsTheLastKnownLeader) {
     lab_.create("alone", {{1}});
     lab_.fence(1);
     auto unclean = lab_.registration(1, 77);
-    unclean.previous_broker_epoch = BrokerEpoch(-1);
+    unclean.previous_broker_epoch = no_broker_epoch;
     lab_.enroll(unclean);
 
     lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("alone", "2"));

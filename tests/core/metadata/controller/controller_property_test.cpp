@@ -87,7 +87,7 @@ private:
     void enroll() {
         const int id = any(1, 6);
         auto request = lab_.registration(id, static_cast<std::uint64_t>(any(1, 100)));
-        if (one_in(3)) request.previous_broker_epoch = BrokerEpoch(-1);
+        if (one_in(3)) request.previous_broker_epoch = no_broker_epoch;
         lab_.enroll(request);
     }
 

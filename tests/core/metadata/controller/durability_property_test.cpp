@@ -121,7 +121,7 @@ private:
         auto request = lab_.registration(id, ++incarnation_);
         const bool is_clean = any(0, 2) == 0;
         if (!is_clean) {
-            request.previous_broker_epoch = BrokerEpoch(-1);
+            request.previous_broker_epoch = no_broker_epoch;
             log_end_[NodeId(id)] = any(0, log_end_[NodeId(id)] + 1);
         }
         lab_.enroll(request);

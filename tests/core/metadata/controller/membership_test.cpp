@@ -315,7 +315,7 @@ TEST_F(ClusterOfThree, AnUncleanRestartRemovesAReplicaFromTheElr) {
     lab_.create("safe", {{1, 2}}, {{"min.insync.replicas", "2"}});
     lab_.fence(1);
     auto unclean = lab_.registration(1, 50);
-    unclean.previous_broker_epoch = BrokerEpoch(-1);
+    unclean.previous_broker_epoch = no_broker_epoch;
 
     lab_.enroll(unclean);
 
@@ -329,7 +329,7 @@ TEST_F(ClusterOfThree, AnUncleanRestartOfAReplicaInSyncDoesNotMakeItEligible) {
         lab_.create(topic, {{1, 2}}, {{"min.insync.replicas", "2"}});
         lab_.disconnect(1);
         auto request = lab_.registration(1, is_clean ? 51 : 50);
-        if (!is_clean) request.previous_broker_epoch = BrokerEpoch(-1);
+        if (!is_clean) request.previous_broker_epoch = no_broker_epoch;
 
         EXPECT_EQ(lab_.enroll(request).error_code, WireError::none);
 
@@ -348,7 +348,7 @@ TEST_F(ClusterOfThree, TheLastLeaderCanLeadAfterAllReplicasLostTheirLogs) {
     lab_.fence(1);
     EXPECT_THAT(lab_.partition("safe").last_known_elr, ElementsAre(one));
     auto unclean = lab_.registration(1, 50);
-    unclean.previous_broker_epoch = BrokerEpoch(-1);
+    unclean.previous_broker_epoch = no_broker_epoch;
     lab_.enroll(unclean);
 
     lab_.beat(1);

@@ -29,7 +29,7 @@ public:
     // A new process, with a log that has lost records.
     void restart_uncleanly(int id) {
         auto request = lab.registration(id, 500 + static_cast<std::uint64_t>(id));
-        request.previous_broker_epoch = BrokerEpoch(-1);
+        request.previous_broker_epoch = no_broker_epoch;
         lab.enroll(request);
     }
 
