@@ -31,9 +31,7 @@ InputError unwritable(const IoError& error) {
 }
 
 Uuid random_id(os::OsRandom& random) {
-    const std::uint64_t high = random.draw("uuid", "up");
-    const std::uint64_t low = random.draw("uuid", "up");
-    return Uuid::version_4(high, low);
+    return random.draw_uuid("uuid", "up");
 }
 
 // The result is empty if the directory has no cluster.

@@ -123,8 +123,7 @@ const metadata::Authorizer* ControllerApis::authorizer() {
 }
 
 Uuid ControllerApis::random_token_id() {
-    const std::uint64_t high = runtime_.random.draw("token-id", "");
-    return Uuid::version_4(high, runtime_.random.draw("token-id", ""));
+    return runtime_.random.draw_uuid("token-id", "");
 }
 
 bool ControllerApis::serve(const Arrival& arrival, const Bytes& body, Done done) {

@@ -113,10 +113,8 @@ void LogDirectories::take(OpenedDirectory opened) {
     // `DoesNotFormatAnEmptyDirectoryBesideOneWithPartitions` checks it.
     if (!first.partitions.empty()) how_.format.reset();
     if (how_.format) {
-        const std::uint64_t high = runtime_.random.draw("uuid", "directory");
-        const std::uint64_t low = runtime_.random.draw("uuid", "directory");
         how_.format->cluster_id = first.meta.cluster_id;
-        how_.format->directory_id = Uuid::version_4(high, low);
+        how_.format->directory_id = runtime_.random.draw_uuid("uuid", "directory");
     }
     open_next();
 }

@@ -503,9 +503,7 @@ Job LogDirectory::State::create_waiting(std::shared_ptr<std::vector<NewPartition
 }
 
 Uuid LogDirectory::State::draw_unique() {
-    const std::uint64_t high = runtime_.random.draw("storage.deleted", path_);
-    const std::uint64_t low = runtime_.random.draw("storage.deleted", path_);
-    return Uuid::version_4(high, low);
+    return runtime_.random.draw_uuid("storage.deleted", path_);
 }
 
 // Returns a new path for a deleted or a stray folder.

@@ -87,9 +87,7 @@ void FirstContact::create_missing(BrokerSession& session,
 }
 
 void FirstContact::create_first_znodes() {
-    const std::uint64_t high = runtime_.random.draw("uuid", "cluster");
-    const std::uint64_t low = runtime_.random.draw("uuid", "cluster");
-    std::vector<Request> creations = first_znodes(Uuid::version_4(high, low));
+    std::vector<Request> creations = first_znodes(runtime_.random.draw_uuid("uuid", "cluster"));
     if (options_.controller.has_authorizer)
         std::ranges::move(first_acl_znodes(), std::back_inserter(creations));
     create_missing(session_, std::move(creations), [this] {

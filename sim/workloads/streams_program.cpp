@@ -93,9 +93,7 @@ StreamsProgram::StreamsProgram(const runtime::Runtime& runtime,
 }
 
 void StreamsProgram::start() {
-    const std::uint64_t high = runtime_.random.draw("member id", load_.group);
-    const std::uint64_t low = runtime_.random.draw("member id", load_.group);
-    member_id_ = Uuid::version_4(high, low).text();
+    member_id_ = runtime_.random.draw_uuid("member id", load_.group).text();
     if (writer_) {
         writer_->on_failure([this](std::string reason) { fail(std::move(reason)); });
         writer_->start();

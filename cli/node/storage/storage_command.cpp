@@ -74,12 +74,7 @@ public:
 
     runtime::Runtime runtime() { return node_.runtimes().front(); }
 
-    Uuid draw_id() {
-        const runtime::Runtime here = runtime();
-        const std::uint64_t high = here.random.draw("format", "id");
-        const std::uint64_t low = here.random.draw("format", "id");
-        return Uuid::version_4(high, low);
-    }
+    Uuid draw_id() { return runtime().random.draw_uuid("format", "id"); }
 
     Bytes draw_salt() {
         const Uuid first = draw_id();

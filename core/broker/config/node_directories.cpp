@@ -7,9 +7,7 @@
 namespace glasslog::broker {
 
 Uuid random_id(runtime::Random& random, std::string_view entity) {
-    const std::uint64_t high = random.draw("uuid", entity);
-    const std::uint64_t low = random.draw("uuid", entity);
-    return Uuid::version_4(high, low);
+    return random.draw_uuid("uuid", entity);
 }
 
 storage::OpenDirectory how_to_open(const Config& config,

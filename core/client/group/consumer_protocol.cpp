@@ -11,9 +11,7 @@ constexpr std::int32_t leaving_epoch = -1;
 constexpr std::int32_t static_leaving_epoch = -2;
 
 std::string new_member_id(runtime::Random& random, const std::string& group_id) {
-    const std::uint64_t high = random.draw("member id", group_id);
-    const std::uint64_t low = random.draw("member id", group_id);
-    return Uuid::version_4(high, low).text();
+    return random.draw_uuid("member id", group_id).text();
 }
 
 }  // namespace

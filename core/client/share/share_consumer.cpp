@@ -57,9 +57,7 @@ ShareConsumer::ShareConsumer(const runtime::Runtime& runtime,
       cluster_(runtime, cluster),
       metadata_(runtime, cluster),
       link_(metadata_, config_.group_id) {
-    const std::uint64_t high = runtime.random.draw("member id", config_.group_id);
-    const std::uint64_t low = runtime.random.draw("member id", config_.group_id);
-    member_id_ = Uuid::version_4(high, low).text();
+    member_id_ = runtime.random.draw_uuid("member id", config_.group_id).text();
     for (const std::string& topic : config_.topics) {
         cluster_.watch(topic);
         metadata_.watch(topic);

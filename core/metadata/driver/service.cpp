@@ -470,9 +470,7 @@ void Service::ask(Request request, Answer<Response> done) {
 Request request_of(runtime::Random& random, protocol::CreateTopicsRequest body, protocol::Version) {
     CreateTopics decided{std::move(body), {}, random.draw("placement", "")};
     for (const auto& topic : decided.body.topics) {
-        const std::uint64_t high = random.draw("topic-id", topic.name);
-        const std::uint64_t low = random.draw("topic-id", topic.name);
-        decided.topic_ids.push_back(Uuid::version_4(high, low));
+        decided.topic_ids.push_back(random.draw_uuid("topic-id", topic.name));
     }
     return decided;
 }

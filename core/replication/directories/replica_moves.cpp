@@ -83,9 +83,7 @@ void ReplicaMoves::save_offsets(std::size_t kind) {
 }
 
 void ReplicaMoves::copy(Replica& replica) {
-    const std::uint64_t high = runtime_.random.draw("replica.move", replica.name().topic);
-    const std::uint64_t low = runtime_.random.draw("replica.move", replica.name().topic);
-    const Uuid unique = Uuid::version_4(high, low);
+    const Uuid unique = runtime_.random.draw_uuid("replica.move", replica.name().topic);
     const std::string& from = directory_.paths()[replica.place().directory];
     const std::string& to = directory_.paths()[*running_->directory];
     const storage::MovePlan plan{

@@ -72,18 +72,16 @@ bool RemoteTasks::copy_next(Replica& replica, const Chain& chain) {
     }
     throttle_.add(now, static_cast<std::size_t>(next->size_bytes));
 
-    const std::uint64_t high = runtime_.random.draw("uuid", "remote-segment");
-    const std::uint64_t low = runtime_.random.draw("uuid", "remote-segment");
-    const RemoteSegment segment{
-        .id = {{replica.name().topic, id.topic, id.index}, Uuid::version_4(high, low)},
-        .base = next->base,
-        .last = next->end - 1,
-        .broker = replicas_.options().node,
-        .max_timestamp = next->largest_timestamp.milliseconds(),
-        .event_timestamp = runtime_.clock.wall().milliseconds(),
-        .epochs = epochs_within(log.epochs(), *next),
-        .size_bytes = static_cast<std::int32_t>(next->size_bytes),
-        .has_no_txn_index = !log.has_aborted(next->base)};
+    const RemoteSegment segment{.id = {{replica.name().topic, id.topic, id.index},
+                                       runtime_.random.draw_uuid("uuid", "remote-segment")},
+                                .base = next->base,
+                                .last = next->end - 1,
+                                .broker = replicas_.options().node,
+                                .max_timestamp = next->largest_timestamp.milliseconds(),
+                                .event_timestamp = runtime_.clock.wall().milliseconds(),
+                                .epochs = epochs_within(log.epochs(), *next),
+                                .size_bytes = static_cast<std::int32_t>(next->size_bytes),
+                                .has_no_txn_index = !log.has_aborted(next->base)};
     CHECK(segment.end() <= replica.state()->high_watermark, "it would copy uncommitted records");
     auto started = [this,
                     segment,

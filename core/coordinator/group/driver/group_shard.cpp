@@ -94,9 +94,7 @@ GroupShard::Decision GroupShard::begin(Instant) {
 GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant now, Offset) {
     Context input = context(now);
     if (may_need_member_id(request)) {
-        const std::uint64_t high = surroundings_.runtime.random.draw("uuid", "member");
-        const std::uint64_t low = surroundings_.runtime.random.draw("uuid", "member");
-        input.random = Uuid::version_4(high, low);
+        input.random = surroundings_.runtime.random.draw_uuid("uuid", "member");
     }
     Outcome outcome = coordinator_.handle(request, token, input);
     if (outcome.has_hit_limit)
