@@ -5,6 +5,7 @@
 #include "core/os/os_random.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/trace_files.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 
@@ -54,7 +55,7 @@ Expected<void, InputError> save_identities(const std::string& directory,
 // Refuses the data directory of a broker, and node directories without a cluster.properties: they
 // belong to something else, or the file was lost.
 Expected<void, InputError> refuse_foreign_files(const ClusterPlan& plan) {
-    if (os::path_exists(plan.directory + "/meta.properties")) {
+    if (os::path_exists(fmt::format("{}/{}", plan.directory, storage::meta_file_name))) {
         return Unexpected{InputError{"--data",
                                      plan.directory + " is the data directory of a broker",
                                      "an empty directory, or one created by `glasslog up`",

@@ -122,8 +122,8 @@ std::optional<DecodeError> text_file_error(std::string_view name, ByteView bytes
     // Kafka creates these files empty.
     if (name.ends_with("-offset-checkpoint") && !bytes.empty())
         note(decode_offset_checkpoint(bytes));
-    if (name == "partition.metadata") note(decode_partition_metadata(bytes));
-    if (name == "meta.properties") note(decode_meta_properties(bytes));
+    if (name == partition_metadata_name) note(decode_partition_metadata(bytes));
+    if (name == meta_file_name) note(decode_meta_properties(bytes));
     if (name == ".kafka_cleanshutdown") note(decode_clean_shutdown(bytes));
     if (name.ends_with(copy_suffix) && !decode_checked_copy(bytes))
         error = DecodeError{"the checksum in the first line is wrong", 0};
@@ -268,8 +268,8 @@ bool describe_file(std::string_view name, ByteView bytes, DumpDepth depth, LineS
     // These are snapshots of the metadata log, and batches that were set aside.
     const bool is_batches = name.ends_with(".checkpoint") || name.ends_with(".aside");
     if (is_batches) describe_segment(bytes, depth, out);
-    const bool is_text = name == "leader-epoch-checkpoint" || name == "partition.metadata" ||
-                         name == "meta.properties" || name == ".kafka_cleanshutdown" ||
+    const bool is_text = name == epoch_file_name || name == partition_metadata_name ||
+                         name == meta_file_name || name == ".kafka_cleanshutdown" ||
                          name == "quorum-state" || name == seal_file_name ||
                          name.ends_with(copy_suffix) || name.ends_with("-offset-checkpoint");
     if (is_text) describe_text_file(name, bytes, out);

@@ -2,6 +2,7 @@
 
 #include "core/base/internal_topics.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 
@@ -174,7 +175,9 @@ void LogDirectories::promote(std::size_t index,
         runner_.run(run_in_order({RenamePath{folder, path}, SyncDirectory{at(index).path()}}),
                     then_resolve());
     };
-    runner_.run(read_whole({folder + "/partition.metadata", chunk_bytes_max}, text), decide);
+    runner_.run(
+        read_whole({fmt::format("{}/{}", folder, partition_metadata_name), chunk_bytes_max}, text),
+        decide);
 }
 
 // Two folders can have the same name if one belongs to a topic that was deleted. If the topic is

@@ -8,6 +8,7 @@
 #include "core/storage/integrity/seal.hpp"
 #include "core/storage/integrity/small_files.hpp"
 #include "core/storage/job.hpp"
+#include "core/storage/names.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -67,7 +68,7 @@ constexpr const char* no_id_remedy = "the metadata decides whether the log is us
 // Segments, indexes and snapshots begin with an offset of 20 digits.
 bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
     return entry.name.find_first_not_of("0123456789") == 20 ||
-           entry.name.starts_with("partition.metadata") ||
+           entry.name.starts_with(partition_metadata_name) ||
            entry.name.starts_with("leader-epoch-checkpoint");
 }
 
@@ -384,13 +385,17 @@ void LogDirectory::State::sort_folders() {
 void LogDirectory::State::read_next_topic_id() {
     if (opening_->next_partition == opening_->result.partitions.size()) return opened();
     const FoundPartition& partition = opening_->result.partitions[opening_->next_partition];
-    read_file(partition.path + "/partition.metadata", [this](Expected<Content, IoError> content) {
-        if (content) return check_topic_id(*content);
-        if (content.error().code == IoCode::full) return fail_open(content.error());
-        const char* const remedy = "it counts as missing";
-        report_damage(runtime_.trace, content.error().subject, content.error().reason(), remedy);
-        check_topic_id({});
-    });
+    read_file(fmt::format("{}/{}", partition.path, partition_metadata_name),
+              [this](Expected<Content, IoError> content) {
+                  if (content) return check_topic_id(*content);
+                  if (content.error().code == IoCode::full) return fail_open(content.error());
+                  const char* const remedy = "it counts as missing";
+                  report_damage(runtime_.trace,
+                                content.error().subject,
+                                content.error().reason(),
+                                remedy);
+                  check_topic_id({});
+              });
 }
 
 // A seal that cannot be read is reported when its log is opened.
@@ -480,7 +485,7 @@ std::vector<DiskOp> LogDirectory::State::create_each(const std::vector<NewPartit
     for (const NewPartition& one : partitions) {
         operations.emplace_back(MakeDirectory{one.folder});
         for (DiskOp& operation :
-             write_atomically(one.folder + "/partition.metadata",
+             write_atomically(fmt::format("{}/{}", one.folder, partition_metadata_name),
                               bytes_of(encode_partition_metadata(one.topic_id))))
             operations.push_back(std::move(operation));
     }

@@ -24,6 +24,8 @@ enum class SegmentFile : std::uint8_t { log, offset_index, time_index, txn_index
 // Returns ".log", ".index", ".timeindex", ".txnindex" or ".snapshot".
 std::string_view suffix(SegmentFile kind);
 
+inline constexpr std::string_view meta_file_name = "meta.properties";
+inline constexpr std::string_view partition_metadata_name = "partition.metadata";
 inline constexpr std::string_view epoch_file_name = "leader-epoch-checkpoint";
 inline constexpr std::string_view deleted_suffix = ".deleted";
 inline constexpr std::string_view temporary_suffix = ".tmp";

@@ -12,6 +12,7 @@
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -209,7 +210,7 @@ Expected<Uuid, InputError> parse_directory_id(const std::string& text) {
 
 // Reads directory.id from meta.properties.
 Expected<Uuid, InputError> directory_id_of(const std::string& directory) {
-    const std::string path = directory + "/meta.properties";
+    const std::string path = fmt::format("{}/{}", directory, storage::meta_file_name);
     const auto text = os::read_file(path, 1 << 20);
     if (!text) return Unexpected{unreadable(text.error(), "a formatted directory")};
     const auto meta = storage::decode_meta_properties(text->view());

@@ -20,6 +20,7 @@
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -373,7 +374,8 @@ private:
     // Bitnami, the variable names the folder of Java's log.
     void choose_directory() {
         if (is_of_bitnami(environment_) && environment_.has("KAFKA_LOG_DIR") &&
-            !os::path_exists(text(settings::log_dir) + "/meta.properties"))
+            !os::path_exists(
+                fmt::format("{}/{}", text(settings::log_dir), storage::meta_file_name)))
             drop(settings::log_dir.key, "");
         if (has(settings::log_dirs)) return;
         // wurstmeister's brokers, which all have ZooKeeper, can share one volume.
@@ -388,7 +390,8 @@ private:
             candidates.insert(candidates.begin(), text(settings::log_dir));
             candidates.push_back(text(settings::log_dir));
         }
-        const std::string chosen = directory_on_volume(candidates, "meta.properties");
+        const std::string chosen =
+            directory_on_volume(candidates, std::string(storage::meta_file_name));
         if (chosen == text(settings::log_dir)) return;
         drop(settings::log_dir.key, ", because the data goes to the volume of " + chosen);
         set_default(settings::log_dirs, chosen);

@@ -6,6 +6,7 @@
 #include "core/base/internal_topics.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/config/settings/node.hpp"
+#include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/network/listening_sockets.hpp"
 #include "core/os/process.hpp"
@@ -49,15 +50,29 @@ Unexpected<InputError> other_files(const std::string& directory,
         fmt::format("choose another one with {}", setting)}};
 }
 
+// File systems and tools leave such entries in a directory that is otherwise empty.
+bool is_ignorable(const runtime::DirectoryEntry& entry) {
+    return entry.name == "lost+found" || entry.name.starts_with('.');
+}
+
+// Returns the name of the file that `name` is a temporary version or a checked copy of.
+std::string_view original_name(std::string_view name) {
+    for (const std::string_view suffix : {storage::temporary_suffix, storage::copy_suffix}) {
+        if (name.ends_with(suffix)) name.remove_suffix(suffix.size());
+    }
+    return name;
+}
+
 bool is_written_by_node(const std::string& directory, const runtime::DirectoryEntry& entry) {
     if (entry.is_directory) {
         return entry.name == metadata_partition_name ||
-               os::path_exists(fmt::format("{}/{}/partition.metadata", directory, entry.name));
+               os::path_exists(fmt::format("{}/{}/{}",
+                                           directory,
+                                           entry.name,
+                                           storage::partition_metadata_name));
     }
-    std::string_view file = entry.name;
-    if (file.ends_with(".tmp")) file.remove_suffix(4);
-    if (file.ends_with(storage::copy_suffix)) file.remove_suffix(storage::copy_suffix.size());
-    return file == "meta.properties" || file == "bootstrap.checkpoint" ||
+    const std::string_view file = original_name(entry.name);
+    return file == storage::meta_file_name || file == metadata::bootstrap_file_name ||
            file.ends_with("-offset-checkpoint");
 }
 
@@ -84,9 +99,9 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
                                "choose another directory with --data");
     }
     for (const runtime::DirectoryEntry& entry : entries) {
-        if (entry.name == "lost+found" || entry.name == ".lock" ||
-            entry.name == "meta.properties.tmp" || entry.name == "meta.properties.checked.tmp")
-            continue;
+        const bool is_unfinished = entry.name.ends_with(storage::temporary_suffix) &&
+                                   original_name(entry.name) == storage::meta_file_name;
+        if (is_ignorable(entry) || is_unfinished) continue;
         return other_files(config.log_directory, entry, "--data");
     }
     return {};
@@ -122,7 +137,7 @@ std::optional<NodeId> other_controller(const broker::Config& config) {
     for (const raft::Voter& voter : voters.all()) {
         if (voter.voter_id != config.node_id) return voter.voter_id;
     }
-    // A flipped id in the file would make a single node look like one of a cluster.
+    // A flipped bit in a node id of the file would make a single node look like one of a cluster.
     const auto pair = read_pair_of(fmt::format("{}/{}/{}",
                                                config.log_directory,
                                                metadata_partition_name,
@@ -154,7 +169,7 @@ Expected<void, InputError> check_single_node(const broker::Config& config,
             fmt::format("this node belongs to a quorum with controller {}; {}", *other, remedy));
     }
     if (has_entry(entries, metadata_partition_name)) return {};
-    if (has_entry(entries, "bootstrap.checkpoint"))
+    if (has_entry(entries, metadata::bootstrap_file_name))
         return wrong_directory(config,
                                fmt::format("was formatted for a node of a cluster; {}", remedy));
     for (const runtime::DirectoryEntry& entry : entries) {
@@ -188,7 +203,7 @@ Expected<void, InputError> check_foreign_files(const std::string& directory) {
     const auto entries = os::list_directory(directory);
     if (!entries) return {};  // it is created, or the first write reports the error
     for (const runtime::DirectoryEntry& entry : *entries) {
-        if (entry.name == "lost+found" || entry.name.starts_with('.')) continue;
+        if (is_ignorable(entry)) continue;
         if (!is_written_by_node(directory, entry))
             return other_files(directory, entry, settings::log_dirs.key);
     }

@@ -7,6 +7,7 @@
 #include "core/raft/quorum_state.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -60,7 +61,7 @@ bool is_sound(const Decoded& decoded, const std::string& path, Findings& finding
 }
 
 void find_meta(Found& found, Findings& findings) {
-    const std::string path = found.path + "/meta.properties";
+    const std::string path = fmt::format("{}/{}", found.path, storage::meta_file_name);
     const auto bytes = read_part(path, findings);
     if (!bytes) {
         findings.problems.push_back(found.path + " is not formatted.");

@@ -114,7 +114,7 @@ std::vector<FormattedFile> formatted_files(const Formatting& formatting) {
     files.push_back(
         {std::string(bootstrap_file_name), encode_bootstrap(formatting.records, formatting.now)});
     const std::string meta = storage::encode_meta_properties(formatting.meta);
-    files.push_back({"meta.properties", Bytes::copy_of(as_bytes(meta))});
+    files.push_back({std::string(storage::meta_file_name), Bytes::copy_of(as_bytes(meta))});
     return files;
 }
 

@@ -7,6 +7,7 @@
 #include "core/runtime/disk.hpp"
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/integrity/checked_copy.hpp"
+#include "core/storage/names.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -16,9 +17,7 @@
 
 namespace glasslog::storage {
 
-inline constexpr std::string_view meta_file_name = "meta.properties";
 inline constexpr std::string_view clean_file_name = ".kafka_cleanshutdown";
-inline constexpr std::string_view partition_metadata_name = "partition.metadata";
 
 // This empty file exists while the logs of another program get their first seals. After a crash in
 // that time, the logs that have none yet are not damaged.

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/marks.hpp"
 
@@ -244,7 +245,8 @@ void PartitionLog::Mover::rename() {
     CHECK(rewrite_count_ == log_.rewrite_count_, "the copy would have removed records");
     const std::string text = encode_partition_metadata(plan_.topic_id);
     std::vector<DiskOp> completion =
-        write_atomically(plan_.future + "/partition.metadata", Bytes::copy_of(as_bytes(text)));
+        write_atomically(fmt::format("{}/{}", plan_.future, partition_metadata_name),
+                         Bytes::copy_of(as_bytes(text)));
     completion.insert(completion.begin(), SyncDirectory{plan_.future});
     run(run_in_order(std::move(completion)), [this] {
         is_renaming_ = true;
