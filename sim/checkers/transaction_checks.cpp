@@ -126,7 +126,7 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::TransactionChanged& e) {
             const auto open = states_.find(e.transactional_id);
-            if (open == states_.end() || e.reason != coordinator::transaction::timeout_reason)
+            if (open == states_.end() || e.reason != coordinator::transaction::Cause::timed_out)
                 return;
             const WallTime time = conditions_.group_history().are_clocks_exact()
                                       ? WallTime::from_milliseconds(wall_ms(world_.now()))

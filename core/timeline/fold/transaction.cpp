@@ -48,7 +48,7 @@ void transaction_changed(const Step& step, const kinds::TransactionChanged& k) {
     if (all.size() >= pictured_transactions_max && !all.contains(k.transactional_id)) return;
     TransactionPicture& picture = all[k.transactional_id].edit();
     const NodeId node = step.event.node;
-    if (picture.former_coordinators.contains(node) && k.reason != k.loaded) return;
+    if (picture.former_coordinators.contains(node) && k.reason != TransactionCause::loaded) return;
     if (picture.coordinator != no_node) picture.former_coordinators.insert(picture.coordinator);
     picture.former_coordinators.erase(node);
     picture.coordinator = node;

@@ -30,6 +30,31 @@ constexpr auto spellings(TransactionPhase) {
                       "PrepareEpochFence"};
 }
 
+// Why a coordinator has changed a transaction.
+enum class TransactionCause : std::uint8_t {
+    producer_started,
+    epoch_requested,
+    partitions_added,
+    ended,
+    markers_written,
+    timed_out,
+    expired,
+    evicted,
+    loaded  // A new coordinator has read the record from its log.
+};
+
+constexpr auto spellings(TransactionCause) {
+    return std::array{"a producer has started",
+                      "a producer has requested an epoch",
+                      "partitions were added",
+                      "the producer has ended the transaction",
+                      "all markers are written",
+                      "the transaction has timed out",
+                      "unused for transactional.id.expiration.ms",
+                      "its memory is needed for other ids",
+                      "loaded"};
+}
+
 enum class MarkerResult : std::uint8_t { commit, abort };
 
 constexpr auto spellings(MarkerResult) {
@@ -46,15 +71,12 @@ struct TransactionChanged {
         "A coordinator has appended a record to `__transaction_state`, or has loaded it. An "
         "expired id is `Dead`. At most 100 `partitions` are listed.";
 
-    // This is the reason if a new coordinator has read the record from its log.
-    static constexpr auto loaded = "loaded";
-
     std::string transactional_id;
     ProducerId producer_id;
     ProducerEpoch producer_epoch;
     Word<TransactionPhase> state;
     PartitionList partitions;
-    std::string reason;
+    Word<TransactionCause> reason;
 
     Sentence sentence() const {
         return tr_later("transaction of {transactional_id}: {state} · epoch {producer_epoch}");

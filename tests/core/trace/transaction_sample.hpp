@@ -76,7 +76,9 @@ public:
     }
 
     // Emits a change in the state of the transactional id "shop".
-    void change(NodeId node, const Word<TransactionPhase>& state, const std::string& reason = {}) {
+    void change(NodeId node,
+                const Word<TransactionPhase>& state,
+                const Word<TransactionCause>& reason = {}) {
         const PartitionList partitions = "orders-0,orders-1";
         add(node,
             kinds::TransactionChanged{"shop", {}, ProducerEpoch(2), state, partitions, reason});

@@ -142,7 +142,7 @@ std::optional<Record> Coordinator::on_timer(const Context& context) {
             id_to_evict(state_, options_.memory_bytes_max, context.wall);
         state_.evict_at = victim ? context.now + timer_retry : Instant::never();
         if (victim)
-            return Record{*victim, {}, {}, eviction_reason, state_.entries.at(*victim).tenant};
+            return Record{*victim, {}, {}, Cause::evicted, state_.entries.at(*victim).tenant};
         state_.owed_bytes = 0;
     }
     const std::optional<std::string> id = state_.timers.take_due(context.now);
@@ -155,7 +155,7 @@ std::optional<Record> Coordinator::on_timer(const Context& context) {
 // and would otherwise cost all idle ids.
 void Coordinator::settle_eviction(const Record& record, Instant now) {
     const auto entry = state_.entries.find(record.id);
-    if (record.reason == eviction_reason) {
+    if (record.reason == Cause::evicted) {
         state_.owed_bytes -= std::min(state_.owed_bytes, bytes_of(record.id, entry->second.stored));
     } else if (record.value && entry == state_.entries.end() &&
                state_.memory.total() >= options_.memory_bytes_max) {

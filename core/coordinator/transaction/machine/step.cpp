@@ -11,7 +11,8 @@ namespace {
 // then not meant for the old producer.
 constexpr Producer nobody;
 
-// Ids that exist can go on beyond the limit, but must stop well before the shares of others end.
+// An id that exists may grow by half beyond its limit, so that its transaction can end. More would
+// use up the memory that is kept for other tenants.
 std::int64_t with_margin(std::int64_t limit) {
     return limit + std::min(limit / 2, INT64_MAX - limit);
 }
@@ -38,7 +39,7 @@ Producer with_next_epoch(Producer producer, EpochRule rule) {
 // continue with its epoch, it would write the credit and commit that alone (KAFKA-6119). The
 // markers carry the new epoch, so they also fence the producer in the partitions. The property
 // `all-or-nothing` checks it.
-Record fencing_abort(const Step& step, EpochRule rule, std::string_view reason) {
+Record fencing_abort(const Step& step, EpochRule rule, Cause reason) {
     Transaction next = successor(step, Phase::prepare_abort);
     next.producer = with_next_epoch(next.producer, rule);
     next.client_version = feature_level(step.context.image);
@@ -57,7 +58,7 @@ Outcome initialized(const Step& step, const InitProducer& request, Producer prod
                      .previous_id = step.entry ? step.entry->stored.producer.id : producer.id,
                      .timeout_ms = request.timeout_ms,
                      .updated = step.context.wall};
-    return {producer, Record{step.id, std::move(next), request.current, "a producer has started"}};
+    return {producer, Record{step.id, std::move(next), request.current, Cause::producer_started}};
 }
 
 Outcome with_new_id(const Step& step, const InitProducer& request) {
@@ -69,8 +70,7 @@ Outcome with_new_id(const Step& step, const InitProducer& request) {
 // of its predecessor would become a part of its own first transaction. initialized() asserts that
 // no transaction is open.
 Outcome abort_for_init(const Step& step, const InitProducer& request) {
-    Record record =
-        fencing_abort(step, step.options.rules.epoch_at_init, "a producer has requested an epoch");
+    Record record = fencing_abort(step, step.options.rules.epoch_at_init, Cause::epoch_requested);
     record.replaced = request.current.value_or(nobody);
     return {WireError::concurrent_transactions, std::move(record)};
 }
@@ -154,7 +154,7 @@ Outcome add(const Step& step, const AddPartitions& request) {
         next.partitions[topic].insert(indexes.begin(), indexes.end());
     next.client_version = request.addition == Addition::by_leader ? epoch_bump_version : 0;
     return {WireError::none,
-            Record{.id = step.id, .value = std::move(next), .reason = "partitions were added"}};
+            Record{.id = step.id, .value = std::move(next), .reason = Cause::partitions_added}};
 }
 
 // ------------------------------------------------------------------------------------------ EndTxn
@@ -201,7 +201,7 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
         successor(step, request.commits ? Phase::prepare_commit : Phase::prepare_abort);
     if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;
     next.client_version = request.bumps_epoch ? epoch_bump_version : 0;
-    Record record{.id = step.id, .reason = "the producer has ended the transaction"};
+    Record record{.id = step.id, .reason = Cause::ended};
     // With a new epoch for each transaction, a delayed batch or EndTxn of an aborted transaction is
     // rejected. With the same epoch, it would count as a part of the next one (KIP-890). The
     // invariant `OneEpochPerTransaction` checks it.
@@ -232,7 +232,7 @@ Record completion(const Step& step) {
     next.partitions.clear();
     if (next.next_id != no_producer_id) next.producer = {next.next_id, ProducerEpoch(0)};
     next.next_id = no_producer_id;
-    return {step.id, std::move(next), step.entry->replaced, "all markers are written"};
+    return {step.id, std::move(next), step.entry->replaced, Cause::markers_written};
 }
 
 }  // namespace
@@ -331,9 +331,8 @@ Outcome decide(const Step& step, const EndTransaction& request) {
 Record decide_on_timer(const Step& step) {
     const Transaction& stored = step.entry->stored;
     if (is_prepared(stored.phase)) return completion(step);
-    if (stored.phase != Phase::ongoing)
-        return {.id = step.id, .reason = "unused for transactional.id.expiration.ms"};
-    Record record = fencing_abort(step, step.options.rules.epoch_at_timeout, timeout_reason);
+    if (stored.phase != Phase::ongoing) return {.id = step.id, .reason = Cause::expired};
+    Record record = fencing_abort(step, step.options.rules.epoch_at_timeout, Cause::timed_out);
     record.replaced = stored.producer;
     return record;
 }

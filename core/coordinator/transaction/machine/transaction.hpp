@@ -84,16 +84,15 @@ struct Transaction {
     friend bool operator==(const Transaction&, const Transaction&) = default;
 };
 
-inline constexpr std::string_view timeout_reason = "the transaction has timed out";
-inline constexpr std::string_view eviction_reason = "its memory is needed for other ids";
+using Cause = trace::TransactionCause;
 
 // A record of __transaction_state. Only `id` and `value` are written to the log.
 struct Record {
     std::string id;
     std::optional<Transaction> value;  // nullopt if the id has expired
     std::optional<Producer> replaced;  // may obtain the new epoch with InitProducerId (KIP-360)
-    std::string_view reason;           // a literal, for the trace
-    std::string tenant = {};           // if empty, the id keeps the one that it has
+    Cause reason = Cause::loaded;
+    std::string tenant = {};  // if empty, the id keeps the one that it has
 };
 
 }  // namespace glasslog::coordinator::transaction
