@@ -28,7 +28,7 @@ struct FrameHead {
 Expected<std::optional<FrameHead>, DecodeError> read_head(ByteView bytes) {
     if (bytes.empty()) return std::optional<FrameHead>();
     const std::uint8_t type = bytes[0];
-    if (type < 1 || type > 3)
+    if (type < std::uint8_t(FrameType::header) || type > std::uint8_t(FrameType::index))
         return Unexpected{DecodeError{fmt::format("unknown frame type {}", type), 0}};
     if (bytes.size() < frame_head_bytes) return std::optional<FrameHead>();
     const FrameHead head{static_cast<FrameType>(type),
@@ -109,9 +109,10 @@ Expected<Bytes, DecodeError> inflate(ByteView body) {
     const std::size_t size = load_be<std::uint32_t>(body.data() + 20);
     const ByteView packed = body.subspan(block_head_bytes);
     const auto announced = ZSTD_getFrameContentSize(packed.data(), packed.size());
-    if (size > block_raw_bytes_max || announced != size) {
+    if (size > block_raw_bytes_max)
         return Unexpected{DecodeError{fmt::format("a block of {} bytes is too large", size), 20}};
-    }
+    if (announced != size)
+        return Unexpected{DecodeError{"a block and its content disagree about its size", 20}};
     std::vector<std::uint8_t> raw(size);
     const std::size_t got = ZSTD_decompress(raw.data(), raw.size(), packed.data(), packed.size());
     if (ZSTD_isError(got) != 0 || got != size) {
@@ -296,78 +297,6 @@ Expected<TraceFile, DecodeError> read_trace(ByteView file) {
     out.header = *reader.header();
     out.torn_bytes = reader.pending_bytes();
     return out;
-}
-
-namespace {
-
-std::optional<std::vector<BlockPlace>> decode_index(ByteView body) {
-    Cursor cursor{body};
-    const auto count = cursor.take<std::uint32_t>();
-    const std::size_t rest = cursor.left.size();
-    if (!count || rest != *count * index_entry_bytes + index_tail_bytes) return std::nullopt;
-    std::vector<BlockPlace> places;
-    for (std::uint32_t i = 0; i < *count; ++i) {
-        const std::uint8_t* const at = cursor.left.data() + i * index_entry_bytes;
-        places.push_back({load_be<std::uint64_t>(at),
-                          Instant::from_nanoseconds(load_be<std::int64_t>(at + 8)),
-                          Instant::from_nanoseconds(load_be<std::int64_t>(at + 16)),
-                          load_be<std::uint32_t>(at + 24)});
-    }
-    return places;
-}
-
-// The index frame, whose position is at the end of the file.
-std::optional<std::vector<BlockPlace>> footer(ByteView file) {
-    if (file.size() < index_tail_bytes) return std::nullopt;
-    const ByteView tail = file.last(index_tail_bytes);
-    if (as_text(tail.last(index_magic.size())) != index_magic) return std::nullopt;
-    const auto position = load_be<std::uint64_t>(tail.data());
-    if (position > file.size()) return std::nullopt;
-    const ByteView frame = file.subspan(static_cast<std::size_t>(position));
-    const auto head = read_head(frame);
-    if (!head || !*head || (*head)->type != FrameType::index) return std::nullopt;
-    const auto body = read_body(frame, **head);
-    if (!body || !*body) return std::nullopt;
-    return decode_index(**body);
-}
-
-}  // namespace
-
-Expected<std::vector<BlockPlace>, DecodeError> read_index(ByteView file) {
-    if (as_text(file).substr(0, file_magic.size()) != file_magic) {
-        return Unexpected{DecodeError{"not a trace: it does not begin with GLTRACE", 0}};
-    }
-    if (auto places = footer(file)) return std::move(*places);
-    std::vector<BlockPlace> places;
-    std::size_t at = file_magic.size();
-    while (true) {
-        const ByteView frame = file.subspan(at);
-        const auto head = TRY(read_head(frame));
-        if (!head || frame.size() - frame_head_bytes < head->size) return places;
-        const ByteView body = frame.subspan(frame_head_bytes, head->size);
-        const bool is_block = head->type == FrameType::block && body.size() >= block_head_bytes;
-        if (is_block) places.push_back(block_facts(body, at));
-        at += frame_head_bytes + head->size;
-    }
-}
-
-Expected<std::vector<Event>, DecodeError> read_block(ByteView file, const BlockPlace& place) {
-    const auto magic = as_bytes(file_magic);
-    const auto header = TRY(read_head(file.subspan(std::min(file.size(), magic.size()))));
-    const bool is_inside = header.has_value() && place.position < file.size();
-    if (!is_inside) return Unexpected{DecodeError{"no such block", 0}};
-    const std::size_t header_bytes = magic.size() + frame_head_bytes + header->size;
-    TraceReader reader;
-    reader.feed(file.first(std::min(file.size(), header_bytes)));
-    const ByteView rest = file.subspan(static_cast<std::size_t>(place.position));
-    reader.feed(rest.first(std::min(rest.size(), frame_head_bytes + block_body_bytes_max)));
-    std::vector<Event> events;
-    while (events.size() < place.count) {
-        auto event = TRY(reader.next());
-        if (!event) return Unexpected{DecodeError{"a block is incomplete", events.size()}};
-        events.push_back(std::move(*event));
-    }
-    return events;
 }
 
 }  // namespace glasslog::trace

@@ -67,10 +67,4 @@ struct TraceFile {
 // Returns an error only when the header cannot be read.
 Expected<TraceFile, DecodeError> read_trace(ByteView file);
 
-// The blocks of a file: from its index, or from its frames when it has no index.
-Expected<std::vector<BlockPlace>, DecodeError> read_index(ByteView file);
-
-// The events of one block; `place` comes from read_index().
-Expected<std::vector<Event>, DecodeError> read_block(ByteView file, const BlockPlace& place);
-
 }  // namespace glasslog::trace

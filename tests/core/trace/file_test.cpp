@@ -1,3 +1,4 @@
+#include "core/trace/file/frame.hpp"
 #include "core/trace/file/reader.hpp"
 #include "core/trace/reactor_trace.hpp"
 #include "tests/core/trace/sample.hpp"
@@ -14,6 +15,32 @@ std::vector<Event> drain(TraceReader& reader) {
         if (!event || !*event) return events;
         events.push_back(std::move(**event));
     }
+}
+
+// Finds the blocks of a valid file by walking over its frames.
+std::vector<BlockPlace> walked_blocks(ByteView file) {
+    std::vector<BlockPlace> places;
+    for (std::size_t at = file_magic.size(); at < file.size();) {
+        if (file[at] == std::uint8_t(FrameType::block))
+            places.push_back(block_facts(file.subspan(at + frame_head_bytes), at));
+        at += frame_head_bytes + load_be<std::uint32_t>(&file[at + 1]);
+    }
+    return places;
+}
+
+// Reads the index of a valid file as another program would, by docs/reference/trace-format.md.
+std::vector<BlockPlace> indexed_blocks(ByteView file) {
+    const auto position = load_be<std::uint64_t>(file.last(index_tail_bytes).data());
+    const ByteView body = file.subspan(position + frame_head_bytes);
+    std::vector<BlockPlace> places;
+    for (std::size_t i = 0; i < load_be<std::uint32_t>(body.data()); ++i) {
+        const std::uint8_t* const entry = &body[4 + i * index_entry_bytes];
+        places.push_back({load_be<std::uint64_t>(entry),
+                          Instant::from_nanoseconds(load_be<std::int64_t>(entry + 8)),
+                          Instant::from_nanoseconds(load_be<std::int64_t>(entry + 16)),
+                          load_be<std::uint32_t>(entry + 24)});
+    }
+    return places;
 }
 
 // Enough for several blocks.
@@ -113,7 +140,7 @@ TEST(TraceFileTest, EveryFlippedBitIsDetectedOrHarmless) {
 TEST(TraceFileTest, AnErrorIsFinalAndFollowsTheValidEvents) {
     const auto events = many_events(9'000);
     auto file = trace_file(events);
-    const auto places = read_index(file).value();
+    const auto places = indexed_blocks(file);
     ASSERT_GE(places.size(), 3U);
     file[places[1].position + 40] ^= 1;
     TraceReader reader;
@@ -141,26 +168,18 @@ TEST(TraceFileTest, RejectsAHugeLengthBeforeAllocatingMemory) {
 TEST(TraceFileTest, RejectsFilesThatAreNotTraces) {
     EXPECT_FALSE(read_trace(as_bytes("PK\x03\x04")));
     EXPECT_FALSE(read_trace(as_bytes("")));
-    EXPECT_FALSE(read_index(as_bytes("GLTR")));
+    EXPECT_FALSE(read_trace(as_bytes("GLTR")));
 }
 
-TEST(TraceFileTest, FindsBlocksWithAndWithoutAnIndex) {
+TEST(TraceFileTest, TheIndexListsAllBlocks) {
     const auto events = many_events(9'000);
-    const auto file = trace_file(events);
-    const auto unfinished = trace_file(events, false);
 
-    const auto places = read_index(file);
-    const auto walked = read_index(unfinished);
+    const auto places = indexed_blocks(trace_file(events));
 
-    ASSERT_TRUE(places);
-    ASSERT_TRUE(walked);
-    EXPECT_EQ(*places, *walked);
-    ASSERT_GE(places->size(), 3U);
-    const auto second = read_block(file, (*places)[1]);
-    ASSERT_TRUE(second);
-    EXPECT_EQ(second->front(), events[(*places)[0].count]);
-    EXPECT_EQ(second->size(), (*places)[1].count);
-    EXPECT_EQ(second->back().time, (*places)[1].last);
+    EXPECT_EQ(places, walked_blocks(trace_file(events, false)));
+    ASSERT_GE(places.size(), 3U);
+    EXPECT_EQ(places[1].first, events[places[0].count].time);
+    EXPECT_EQ(places[1].last, events[places[0].count + places[1].count - 1].time);
 }
 
 TEST(TraceFileTest, SkipsAnEventThatIsTooLarge) {
@@ -241,14 +260,13 @@ TEST(TraceFileTest, ASharedSinkCanWriteTheIndexForItsWriters) {
         (event.id.value() % 2 == 0 ? one : other).add(event);
     one.finish();
     other.finish();
-    const auto walked = read_index(sink.file.bytes());
+    const auto walked = walked_blocks(sink.file.bytes());
 
     ASSERT_TRUE(sink.file.write(sink.index.frame()));
 
-    const auto places = read_index(sink.file.bytes());
-    ASSERT_TRUE(places && walked);
-    EXPECT_GE(places->size(), 4U);
-    EXPECT_EQ(*places, *walked);
+    const auto places = indexed_blocks(sink.file.bytes());
+    EXPECT_GE(places.size(), 4U);
+    EXPECT_EQ(places, walked);
     EXPECT_EQ(as_text(ByteView(sink.file.bytes()).last(8)), "GLINDEX\n");
     EXPECT_EQ(read_trace(sink.file.bytes())->events.size(), 9'000U);
 }
