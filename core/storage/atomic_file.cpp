@@ -28,7 +28,7 @@ std::vector<DiskOp> write_atomically(const std::string& path, Bytes content, Fil
 }
 
 std::string parent_of(const std::string& path) {
-    const std::size_t slash = path.rfind('/');
+    const std::size_t slash = path.rfind('/', path.find_last_not_of('/'));
     if (slash == std::string::npos) return ".";
     return slash == 0 ? "/" : path.substr(0, slash);
 }

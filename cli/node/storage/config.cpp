@@ -109,6 +109,8 @@ Expected<protocol::VotersRecord::Voter, InputError> parse_controller(std::string
     }
     std::string_view host = address.substr(0, colon);
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    if (broker::is_wildcard_host(host))
+        return Unexpected{no_controller(text, "nobody can connect to this host")};
     return protocol::VotersRecord::Voter{NodeId(*id),
                                          *directory,
                                          {{listener, std::string(host), *port}},
@@ -128,8 +130,9 @@ Expected<StorageConfig, InputError> storage_config_from(const broker::Properties
     StorageConfig config;
     config.node = TRY(node_of(properties, where));
     config.is_controller = TRY(controls(properties, where));
-    config.data = parts_of(value_of(properties, settings::log_dirs.key));
-    if (config.data.empty()) config.data = parts_of(value_of(properties, settings::log_dir.key));
+    config.data = broker::directories_in(value_of(properties, settings::log_dirs.key));
+    if (config.data.empty())
+        config.data = broker::directories_in(value_of(properties, settings::log_dir.key));
     if (config.data.empty()) {
         return Unexpected{InputError{where,
                                      "log.dirs is missing",
@@ -138,7 +141,9 @@ Expected<StorageConfig, InputError> storage_config_from(const broker::Properties
     }
     config.metadata = value_of(properties, settings::metadata_log_dir.key);
     if (config.metadata.empty()) config.metadata = config.data.front();
-    std::erase(config.data, config.metadata);
+    std::erase_if(config.data, [&](const std::string& directory) {
+        return broker::is_same_directory(directory, config.metadata);
+    });
     config.has_configured_voters =
         !value_of(properties, settings::controller_quorum_voters.key).empty();
     TRY(read_endpoint(properties, where, config));

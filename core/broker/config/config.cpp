@@ -86,14 +86,21 @@ void normalize_values(Properties& properties) {
 }
 
 // A node without log.dirs keeps everything in the directory of its metadata log.
-void put_metadata_first(const std::string& path, Config& config) {
-    if (path.empty() || path == config.log_directory) return;
+void put_metadata_first(std::string path, Config& config) {
+    if (path.empty() || is_same_directory(path, config.log_directory)) return;
     std::vector<std::string>& further = config.further_log_directories;
     if (config.find(settings::log_dirs) != nullptr || config.find(settings::log_dir) != nullptr) {
         further.insert(further.begin(), config.log_directory);
-        config.is_metadata_apart = std::erase(further, path) == 0;
+        const auto listed = std::ranges::find_if(further, [&](const std::string& directory) {
+            return is_same_directory(directory, path);
+        });
+        config.is_metadata_apart = listed == further.end();
+        if (!config.is_metadata_apart) {
+            path = *listed;  // Other settings name it as log.dirs does.
+            further.erase(listed);
+        }
     }
-    config.log_directory = path;
+    config.log_directory = std::move(path);
 }
 
 Expected<void, InputError> read_identity(const std::string& where, Config& config) {
@@ -106,7 +113,7 @@ Expected<void, InputError> read_identity(const std::string& where, Config& confi
     for (const auto* setting : {&settings::log_dir, &settings::log_dirs}) {
         const std::string* text = config.find(*setting);
         if (text == nullptr) continue;
-        const auto directories = split_list(*text, ',');
+        const auto directories = directories_in(*text);
         const bool has_zookeeper = config.find(settings::zookeeper_connect) != nullptr;
         if (directories.empty() || (has_zookeeper && directories.size() > 1)) {
             return Unexpected{InputError{where,
@@ -115,7 +122,7 @@ Expected<void, InputError> read_identity(const std::string& where, Config& confi
                                                        : "directories, separated by commas",
                                          {}}};
         }
-        config.log_directory = std::string(directories.front());
+        config.log_directory = directories.front();
         config.further_log_directories = {directories.begin() + 1, directories.end()};
     }
     const std::string* metadata = config.find(settings::metadata_log_dir);
@@ -151,10 +158,6 @@ Expected<void, InputError> read_advertised(const std::string& where, Config& con
         }
     }
     return {};
-}
-
-bool is_wildcard_host(std::string_view host) {
-    return host.empty() || host == "0.0.0.0" || host == "::";
 }
 
 // Every listener must be advertised with a host that others can connect to.

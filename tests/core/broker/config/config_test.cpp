@@ -114,7 +114,7 @@ TEST(ConfigTest, RejectsAControllerWithoutAQuorum) {
 
 TEST(ConfigTest, PutsTheDirectoryOfTheMetadataLogFirst) {
     const auto apart = config_of("log.dirs=/a,/b\nmetadata.log.dir=/m");
-    const auto among = config_of("log.dirs=/a,/b\nmetadata.log.dir=/b");
+    const auto among = config_of("log.dirs=/a,/b,/a/\nmetadata.log.dir=/b/");
 
     EXPECT_EQ(apart->log_directory, "/m");
     EXPECT_THAT(apart->further_log_directories, testing::ElementsAre("/a", "/b"));
