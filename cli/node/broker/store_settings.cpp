@@ -44,12 +44,11 @@ public:
         TRY(check_supported());
         if (!config_.roles.is_broker) return std::optional<StoreSettings>();
         StoreSettings settings;
-        settings.threads.reader_count = TRY(thread_count(settings::remote_log_reader_threads));
+        settings.threads.reader_count = thread_count(settings::remote_log_reader_threads);
         settings.threads.writer_count =
-            TRY(thread_count(settings::remote_log_manager_copier_thread_pool_size));
+            thread_count(settings::remote_log_manager_copier_thread_pool_size);
         settings.threads.stall_max = config_.get(settings::rsm_config_timeout);
-        const auto first = config_.properties.lower_bound("rsm.config.s3.");
-        if (first != config_.properties.end() && first->first.starts_with("rsm.config.s3.")) {
+        if (has_setting_of_s3()) {
             settings.s3 = TRY(read_s3());
             settings.s3->stall_max = settings.threads.stall_max;
         } else {
@@ -69,12 +68,16 @@ private:
         return is_set ? std::string(trim(found->second)) : otherwise;
     }
 
-    Expected<std::int32_t, InputError> thread_count(
-        const config::Setting<std::int32_t>& setting) const {
-        const std::int32_t count = config_.get(setting);
-        if (count > 0) return std::min(count, 64);
-        return reject(fmt::format("{}={} is not valid", setting.key, count),
-                      "set a positive number, or remove the setting to use its default");
+    // Templates often have every key, and leave the values of the unused store empty.
+    bool has_setting_of_s3() const {
+        return std::ranges::any_of(config_.properties, [](const auto& property) {
+            return property.first.starts_with("rsm.config.s3.") && !trim(property.second).empty();
+        });
+    }
+
+    std::int32_t thread_count(const config::Setting<std::int32_t>& setting) const {
+        constexpr std::int32_t thread_count_max = 64;
+        return std::min(config_.get(setting), thread_count_max);
     }
 
     Expected<void, InputError> check_supported() const {

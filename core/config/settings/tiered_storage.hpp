@@ -94,6 +94,7 @@ inline constexpr Setting<std::int64_t> remote_log_manager_task_interval_ms{
 inline constexpr Setting<std::int32_t> remote_log_manager_copier_thread_pool_size{
     .key = "remote.log.manager.copier.thread.pool.size",
     .default_value = 10,
+    .bounds = at_least(1),
     .scope = Scope::cluster_wide,
     .about =
         "This many partitions copy or delete segments at a time. As many threads write to the "
@@ -118,6 +119,7 @@ inline constexpr Setting<std::int64_t> remote_log_manager_fetch_max_bytes_per_se
 inline constexpr Setting<std::int32_t> remote_log_reader_threads{
     .key = "remote.log.reader.threads",
     .default_value = 10,
+    .bounds = at_least(1),
     .scope = Scope::cluster_wide,
     .effect = Effect::after_restart,
     .about = "This many threads read from the store. At most 64 are used."};

@@ -92,6 +92,8 @@ def test_invalid_settings_of_a_store_are_explained(glasslog, tmp_path):
             "Java plug-in": ["remote.log.storage.manager.class.name=org.example.Store"],
             "a store that all brokers share": cluster,
             "mount its file system": [f"rsm.config.dir={tmp_path}/missing"],
+            "missing is not a directory": [f"rsm.config.dir={tmp_path}/missing", "rsm.config.s3.bucket="],
+            "remote.log.reader.threads": ["remote.log.reader.threads=0"],
             "keep only one store": [bucket, f"rsm.config.dir={tmp_path}"],
             "bucket is missing": ["rsm.config.s3.region=eu-west-1"],
             "AWS_SECRET_ACCESS_KEY": [bucket, f"{SECRET_KEY}=hidden"],
