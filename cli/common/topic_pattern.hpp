@@ -10,8 +10,8 @@
 
 namespace glasslog::cli {
 
-// Returns the topics whose whole name matches, sorted by name. A comma is the same as '|'. An
-// invalid expression fails with INVALID_REGULAR_EXPRESSION.
+// Returns the topics whose whole name matches, sorted by name. A comma outside braces is the same
+// as '|'. An invalid expression fails with INVALID_REGULAR_EXPRESSION.
 Expected<std::vector<client::TopicView>, client::ClientError> matching_topics(Session& session,
                                                                               client::Admin& admin,
                                                                               std::string pattern);

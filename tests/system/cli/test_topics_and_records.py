@@ -35,6 +35,15 @@ def stop_cleanly(node):
 
 
 @pytest.mark.quick
+def test_a_pattern_has_the_syntax_of_java_and_commas(client):
+    for name in ("log1", "log11", "log111"):
+        client(f"topic create {name} --partitions 1")
+
+    assert client.stdout("topic list --topic 'log1{1,2},orders'").split() == ["log1", "log11", "orders"]
+    assert client.stdout("topic list --topic '(?<name>log)1'").split() == ["log1"]
+
+
+@pytest.mark.quick
 def test_topics_are_created_described_and_listed(client):
     assert "TOPIC_ALREADY_EXISTS" in client("topic create orders", code=1)
     client("topic create orders --if-not-exists")
