@@ -55,9 +55,8 @@ public:
             {sync("/"), get_children(paths::deletions), get_children(paths::topics)},
             [this](const Replies& listed) {
                 if (const Error error = listed.back().error; error != Error::ok)
-                    return fail(fmt::format("cannot list {}: {}; check its ACL",
-                                            paths::topics,
-                                            name(error)));
+                    return fail(
+                        fmt::format("cannot list the znode {}: {}", paths::topics, name(error)));
                 const std::vector<std::string>& names = listed.back().names;
                 session_.send_until_answered(
                     read_children(paths::topics, names),
@@ -117,8 +116,8 @@ public:
 
     const BrokerEpoch& epoch() const { return self_.epoch; }
 
-    // Until then a new registration, also after a clean shutdown, repeats what the first one has
-    // said. Otherwise a broker could hide a power loss by restarting once more.
+    // Until this is called, each registration repeats the previous epoch of the first one, also
+    // after a clean shutdown. Otherwise a broker could hide a power loss by restarting once more.
     void vouch_for_logs() {
         are_logs_proven_ = true;
         self_.previous_epoch = self_.epoch;

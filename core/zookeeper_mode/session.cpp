@@ -10,29 +10,9 @@
 namespace glasslog::zookeeper::kafka {
 namespace {
 
-constexpr Duration resend_delay = Duration::milliseconds(50);
-
 bool is_unanswered(const Reply& reply) {
     return reply.error == Error::connection_loss || reply.error == Error::session_expired ||
            reply.error == Error::throttled;
-}
-
-// Returns true, and logs an error, if an ACL hides a list of children. Taken for an empty list, it
-// would mean that all brokers or topics are gone.
-bool is_list_denied(runtime::Trace& trace,
-                    const std::vector<Request>& requests,
-                    const Replies& replies) {
-    for (std::size_t at = 0; at < replies.size(); ++at) {
-        if (requests[at].op != OpCode::get_children2 || replies[at].error != Error::no_auth)
-            continue;
-        trace::log(trace,
-                   trace::LogLevel::error,
-                   "broker",
-                   fmt::format("cannot list the znode {}; waiting until its ACL allows this",
-                               requests[at].path));
-        return true;
-    }
-    return false;
 }
 
 }  // namespace
@@ -91,20 +71,49 @@ void BrokerSession::send(std::vector<Request> requests, Done done) {
 
 void BrokerSession::send_until_answered(std::vector<Request> requests, Done done) {
     auto answered = [this, requests, done = std::move(done)](Replies replies) mutable {
-        if (std::ranges::none_of(replies, is_unanswered) &&
-            !is_list_denied(runtime_.trace, requests, replies))
-            return done(std::move(replies));
-        retries_.emplace_back(
-            [this, requests = std::move(requests), done = std::move(done)]() mutable {
-                send_until_answered(std::move(requests), std::move(done));
-            });
-        if (retries_.size() > 1) return;
-        retry_timer_ = runtime_.executor.at(runtime_.clock.now() + resend_delay, gate_.wrap([this] {
-            for (runtime::Task& retry : std::exchange(retries_, {}))
-                retry();
-        }));
+        if (std::ranges::any_of(replies, is_unanswered))
+            return retry_later(unanswered_, std::move(requests), std::move(done));
+        if (note_denied_lists(requests, replies))
+            return retry_later(denied_, std::move(requests), std::move(done));
+        done(std::move(replies));
     };
     send(std::move(requests), std::move(answered));
+}
+
+// Returns true if an ACL hides a list of children. Taken for an empty list, it would mean that all
+// brokers or topics are gone.
+bool BrokerSession::note_denied_lists(const std::vector<Request>& requests,
+                                      const Replies& replies) {
+    bool is_denied = false;
+    for (std::size_t at = 0; at < replies.size(); ++at) {
+        if (requests[at].op != OpCode::get_children2) continue;
+        const std::string& path = requests[at].path;
+        if (replies[at].error != Error::no_auth) {
+            denied_paths_.erase(path);
+            continue;
+        }
+        is_denied = true;
+        if (!denied_paths_.insert(path).second) continue;
+        trace::log(
+            runtime_.trace,
+            trace::LogLevel::error,
+            "broker",
+            fmt::format("cannot list the znode {}; waiting until its ACL allows this", path));
+    }
+    return is_denied;
+}
+
+void BrokerSession::retry_later(Retries& retries, std::vector<Request> requests, Done done) {
+    retries.tasks.emplace_back(
+        [this, requests = std::move(requests), done = std::move(done)]() mutable {
+            send_until_answered(std::move(requests), std::move(done));
+        });
+    if (retries.tasks.size() > 1) return;
+    const auto resend = [&retries] {
+        for (runtime::Task& task : std::exchange(retries.tasks, {}))
+            task();
+    };
+    retries.timer = runtime_.executor.at(runtime_.clock.now() + retries.delay, gate_.wrap(resend));
 }
 
 void BrokerSession::close(UniqueFunction<void()> done) {

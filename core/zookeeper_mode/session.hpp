@@ -6,6 +6,8 @@
 #include "core/runtime/gate.hpp"
 #include "core/zookeeper/client/client.hpp"
 
+#include <set>
+
 namespace glasslog::zookeeper::kafka {
 
 using Replies = std::vector<Reply>;
@@ -31,7 +33,8 @@ public:
     void send(std::vector<Request> requests, Done done);
 
     // Repeats all requests if the connection or the session was lost. For reads, and for writes
-    // that do no harm if they are executed twice.
+    // that do no harm if they are executed twice. If an ACL denies a list of children, it logs that
+    // once, and repeats the requests until the ACL allows it.
     void send_until_answered(std::vector<Request> requests, Done done);
 
     // Ends the session. Nothing is repeated or reported afterwards.
@@ -40,7 +43,16 @@ public:
     SessionId id() const { return client_->session(); }
 
 private:
+    // Requests that are sent again together, after a delay.
+    struct Retries {
+        Duration delay;
+        std::vector<runtime::Task> tasks = {};
+        runtime::Timer timer = {};
+    };
+
     void open();
+    bool note_denied_lists(const std::vector<Request>& requests, const Replies& replies);
+    void retry_later(Retries& retries, std::vector<Request> requests, Done done);
 
     const runtime::Runtime& runtime_;
     ClientOptions options_;
@@ -48,8 +60,9 @@ private:
     UniqueFunction<void(const WatchEvent&)> on_event_;
     std::unique_ptr<Client> client_;
     std::unique_ptr<Client> expired_;  // still has to fail its requests
-    std::vector<runtime::Task> retries_;
-    runtime::Timer retry_timer_;
+    Retries unanswered_{Duration::milliseconds(50)};
+    Retries denied_{Duration::seconds(1)};
+    std::set<std::string> denied_paths_;  // were logged, and have not been listed since
     runtime::Gate gate_;
 };
 
