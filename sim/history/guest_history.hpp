@@ -141,6 +141,7 @@ private:
 struct GuestCommits {
     Offset first = no_offset;
     Offset highest = no_offset;
+    Offset highest_final = no_offset;  // without those of transactions that are not known to commit
 };
 
 struct GuestHistory {

@@ -137,10 +137,12 @@ void GuestEnding::add_group(const std::string& reader,
                             Progress& progress) const {
     std::set<std::string> topics;
     std::map<TopicPartition, Offset> committed;
+    std::map<TopicPartition, Offset> finished;  // An aborted transaction leaves work to do again.
     if (const auto commits = history_.commits.find(group); commits != history_.commits.end()) {
         for (const auto& [partition, own] : commits->second) {
             topics.insert(partition.topic);
             committed[partition] = own.highest;
+            finished[partition] = own.highest_final;
         }
     }
     std::map<TopicPartition, Offset> fetched = committed;
@@ -159,7 +161,8 @@ void GuestEnding::add_group(const std::string& reader,
         const Offset commit = std::clamp(committed[partition], Offset(0), end);
         const Offset position = std::clamp(fetched[partition], Offset(0), end);
         progress.sum += commit.value() + position.value();
-        progress.is_all_committed &= !promises_.first_due(partition, commit, end, true);
+        const Offset done = std::clamp(finished[partition], Offset(0), end);
+        progress.is_all_committed &= !promises_.first_due(partition, done, end, true);
         const auto due = promises_.first_due(partition, position, end, true);
         if (!due || progress.lag) continue;
         progress.lag = {fmt::format("{} of the group {} has not got past {} offset {} within {}",

@@ -15,6 +15,8 @@
 #include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/protocol/messages/topics/delete_topics.hpp"
 #include "core/protocol/messages/topics/metadata.hpp"
+#include "core/protocol/messages/transactions/end_txn.hpp"
+#include "core/protocol/messages/transactions/init_producer_id.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/trace/kinds/guest.hpp"
 
@@ -83,8 +85,17 @@ OpenExchange ExchangeReader::see_request(const protocol::RequestFrame& request) 
     if (const auto produce = body.as<protocol::ProduceRequest>()) see_produce(*produce, exchange);
     if (const auto fetch = body.as<protocol::FetchRequest>()) see_fetch(*fetch);
     if (const auto commit = body.as<protocol::OffsetCommitRequest>()) see_commit(*commit, exchange);
-    if (const auto commit = body.as<protocol::TxnOffsetCommitRequest>())
+    if (const auto commit = body.as<protocol::TxnOffsetCommitRequest>()) {
+        exchange.transactional_id = commit->transactional_id;
         see_commit(*commit, exchange);
+    }
+    if (const auto end = body.as<protocol::EndTxnRequest>()) {
+        if (end->committed) exchange.transactional_id = end->transactional_id;
+        if (!end->committed) open_offsets_.erase(end->transactional_id);
+    }
+    if (const auto init = body.as<protocol::InitProducerIdRequest>();
+        init && init->transactional_id)
+        open_offsets_.erase(*init->transactional_id);
     if (const auto join = body.as<protocol::JoinGroupRequest>();
         join && join->protocol_type == "consumer") {
         exchange.group = join->group_id;
@@ -166,6 +177,9 @@ void ExchangeReader::see_response(const OpenExchange& exchange, const Bytes& fra
         see_committed(*committed, exchange);
     if (const auto committed = body.as<protocol::TxnOffsetCommitResponse>())
         see_committed(*committed, exchange);
+    if (const auto end = body.as<protocol::EndTxnResponse>();
+        end && end->error_code == protocol::WireError::none)
+        see_transaction_committed(exchange.transactional_id);
     if (const auto joined = body.as<protocol::JoinGroupResponse>())
         see_member(exchange.group, joined->member_id);
     if (const auto heartbeat = body.as<protocol::ConsumerGroupHeartbeatResponse>())
@@ -365,9 +379,25 @@ void ExchangeReader::see_committed(const auto& response, const OpenExchange& exc
             activity_.groups.insert(exchange.group);
             GuestCommits& commits = history_.guests().commits[exchange.group][asked->first];
             if (commits.first == no_offset) commits.first = asked->second;
+            Offset& latest =
+                exchange.transactional_id.empty()
+                    ? commits.highest_final
+                    : open_offsets_[exchange.transactional_id][exchange.group][asked->first];
+            latest = std::max(latest, asked->second);
             if (asked->second <= commits.highest) continue;
             commits.highest = asked->second;
             activity_.active_at = history_.promises().now();
+        }
+    }
+}
+
+void ExchangeReader::see_transaction_committed(const std::string& transactional_id) {
+    const auto open = open_offsets_.extract(transactional_id);
+    if (open.empty()) return;
+    for (const auto& [group, offsets] : open.mapped()) {
+        for (const auto& [partition, offset] : offsets) {
+            Offset& highest = history_.guests().commits[group][partition].highest_final;
+            highest = std::max(highest, offset);
         }
     }
 }

@@ -24,6 +24,7 @@ struct OpenExchange {
     std::map<TopicPartition, std::vector<std::size_t>> records = {};  // a Produce has these
     std::string group = {};
     std::map<TopicPartition, Offset> offsets = {};  // a commit has these
+    std::string transactional_id = {};  // a TxnOffsetCommit or a committing EndTxn has it
 };
 
 class ExchangeReader {
@@ -59,6 +60,7 @@ private:
                      const protocol::FetchResponse::Partition& fetched);
     void see_commit(const auto& request, OpenExchange& exchange);
     void see_committed(const auto& response, const OpenExchange& exchange);
+    void see_transaction_committed(const std::string& transactional_id);
     void see_member(const std::string& group, const std::string& member);
     void see_administration(const protocol::RequestFrame& request);
     void want_topic(const std::string& name);
@@ -72,6 +74,9 @@ private:
     std::map<Uuid, std::string> topic_names_;
     std::set<trace::NodeRole> roles_;
     std::map<std::string, std::set<std::string>> members_;  // by group
+
+    // The offsets of open transactions, by transactional id and then by group.
+    std::map<std::string, std::map<std::string, std::map<TopicPartition, Offset>>> open_offsets_;
 };
 
 }  // namespace glasslog::sim

@@ -281,3 +281,30 @@ def test_scenario(glasslog):
     assert "2 failed, 1 passed" in output
     assert output.count("\nfailed: audit exited with 1: an order is missing in orders") == 2
     assert len(list(shop.folder.glob("glasslog-failures/test_wrong/test_*/*.trace"))) == 2
+
+
+ABORTS_FIRST = """import time
+from confluent_kafka import Consumer, Producer, TopicPartition
+producer = Producer({"bootstrap.servers": "localhost:9092", "transactional.id": "slow"})
+producer.init_transactions()
+consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "slow", "auto.offset.reset": "earliest",
+                     "enable.auto.commit": False})
+consumer.subscribe(["orders"])
+consumer.consume(30)
+for end in (producer.abort_transaction, producer.commit_transaction):
+    producer.begin_transaction()
+    producer.send_offsets_to_transaction([TopicPartition("orders", 0, 30)], consumer.consumer_group_metadata())
+    end()
+    open("ends", "a").write(end.__name__ + "\\n")
+    time.sleep(20)
+time.sleep(3600)
+"""
+
+
+@pytest.mark.quick
+def test_a_reader_is_not_finished_when_its_last_transaction_has_aborted(shop):
+    (shop.folder / "writer.py").write_text(PRODUCER % '"enable.idempotence": True')
+    (shop.folder / "reader.py").write_text(ABORTS_FIRST)
+
+    report_of(shop, 'cluster brokers 1\ntopic orders\nguest writer "python3 writer.py"\n'
+                    'guest reader "python3 reader.py"\nguest audit "grep commit ends" last\nend at 8s\n')
