@@ -7,6 +7,14 @@
 #include <utility>
 
 namespace glasslog::sim {
+namespace {
+
+// The macros of <cerrno> have other values in WebAssembly.
+constexpr int linux_eio = 5;
+constexpr int linux_ebadf = 9;
+constexpr int linux_emfile = 24;
+
+}  // namespace
 
 // --- the process's side -------------------------------------------------------------------------
 
@@ -137,7 +145,10 @@ private:
             handle_.owner,
             runtime::DiskWork::read,
             [&drive = drive_, handle = handle_, path = path_, done = std::move(done)]() mutable {
-                const IoError error{IoCode::failed, path, 9, "the file is open for reading only"};
+                const IoError error{IoCode::failed,
+                                    path,
+                                    linux_ebadf,
+                                    "the file is open for reading only"};
                 drive.finish<void>(handle, done, Unexpected{error});
             });
     }
@@ -195,7 +206,7 @@ public:
                                       !drive_.image_.find(path).has_value());
                 if (ActiveFault* const none = drive_.find_fault<NoDescriptors>()) {
                     ++none->effects;
-                    const IoError error{IoCode::full, path, 24, "too many open files"};
+                    const IoError error{IoCode::full, path, linux_emfile, "too many open files"};
                     drive_.engine_.emit(drive_.node_,
                                         trace::kinds::DiskFailed{path, "open", error.detail});
                     return Unexpected{error};
@@ -509,11 +520,9 @@ ActiveFault* DiskDrive::find_fault() {
 }
 
 Unexpected<IoError> DiskDrive::failed(IoCode code, const std::string& path, const char* operation) {
-    constexpr int input_output_error = 5;
     ActiveFault* const dead = code == IoCode::failed ? find_dead(path) : nullptr;
     if (dead != nullptr) ++dead->effects;
-    const bool is_of_device = dead != nullptr || std::string_view(operation) == "read";
-    const int number = is_of_device ? input_output_error : 0;
+    const int number = code == IoCode::failed ? linux_eio : 0;
     engine_.emit(node_, trace::kinds::DiskFailed{path, operation, name(code)});
     return Unexpected{IoError{code, path, number, fmt::format("{} (injected fault)", name(code))}};
 }
@@ -538,12 +547,12 @@ void DiskDrive::write_next(InodeId inode) {
 
 Expected<void, IoError> DiskDrive::write(FileState& state, const Pending& pending) {
     const InodeId inode = pending.handle.inode;
-    IoCode code = IoCode::exists;  // exists: no error
+    std::optional<IoCode> code;
     if (find_dead(state.path) != nullptr) code = IoCode::failed;
     if (state.poisoned_incarnation == pending.handle.owner.incarnation) code = IoCode::poisoned;
-    if (code != IoCode::exists) {
+    if (code) {
         image_.append_part(inode, pending.payload, 0);  // counts as a change of no bytes
-        return failed(code, state.path, pending.truncate_to ? "truncate" : "append");
+        return failed(*code, state.path, pending.truncate_to ? "truncate" : "append");
     }
     if (pending.hole_bytes > 0) image_.append_hole(inode, pending.hole_bytes);
     if (pending.truncate_to) {

@@ -142,7 +142,6 @@ private:
     Wound wound_at(const std::string& path, std::uint64_t begin, std::uint64_t count);
     void count_effects(const std::vector<FaultId>& met);
 
-    Expected<InodeId, IoError> open(const std::string& path, runtime::OpenMode mode);
     bool has_room();
     void write_next(InodeId inode);
     Expected<void, IoError> write(FileState& state, const Pending& pending);
