@@ -40,7 +40,7 @@ constexpr std::array<std::int64_t, 13> edges{
     10, 50, 200, 500, 1'000, 1'500, 2'000, 2'500, 3'000, 4'000, 5'000, 10'000, 20'000};
 constexpr std::int32_t epochs_max = 8;  // the last row counts this number and more
 
-std::vector<Election> hold(const ElectionFlags& flags) {
+Expected<std::vector<Election>, std::string> hold(const ElectionFlags& flags) {
     std::vector<Election> elections;
     const auto wanted = static_cast<std::size_t>(flags.count);
     for (std::uint64_t seed = flags.seed; elections.size() < wanted; ++seed) {
@@ -50,10 +50,13 @@ std::vector<Election> hold(const ElectionFlags& flags) {
         options.loss = {static_cast<std::uint32_t>(flags.loss_percent), 100};
         options.end = flags.is_crash ? LeaderEnd::crashes : LeaderEnd::resigns;
         LossyElections world(options);
-        world.next();  // skips the first election, when the cluster starts
+        const Unexpected endless{fmt::format(
+            "an election of seed {} has found no leader; lose fewer messages, with --loss",
+            seed)};
+        if (!world.next()) return endless;  // The election at the start is not counted.
         for (std::uint64_t i = 0; i < elections_of_one_world && elections.size() < wanted; ++i) {
             const auto election = world.next();
-            if (!election) return elections;
+            if (!election) return endless;
             elections.push_back(*election);
         }
     }
@@ -98,7 +101,12 @@ void print_plot(const std::vector<Election>& elections, std::vector<std::int64_t
 }
 
 ExitCode run_elections(const ElectionFlags& flags) {
-    const std::vector<Election> elections = hold(flags);
+    const auto held = hold(flags);
+    if (!held) {
+        fmt::print(stderr, "glasslog sim direct elections: {}\n", held.error());
+        return ExitCode::failed;
+    }
+    const std::vector<Election>& elections = *held;
     if (flags.is_json) {
         for (const Election& election : elections)
             fmt::print(
@@ -126,14 +134,16 @@ ExitCode run_elections(const ElectionFlags& flags) {
 void add_elections_command(CLI::App& direct, Action& action) {
     CLI::App* command = direct.add_subcommand("elections", "Plot how long leader elections take");
     auto flags = std::make_shared<ElectionFlags>();
-    command->add_option("--count N", flags->count, "Number of elections (default: 10000)")
+    command->add_option("--count N", flags->count, "Number of elections")
+        ->capture_default_str()
         ->check(CLI::Range(1, 1'000'000));
-    command->add_option("--voters N", flags->voters, "Number of voters (default: 5)")
+    command->add_option("--voters N", flags->voters, "Number of voters")
+        ->capture_default_str()
         ->check(CLI::Range(1, 9));
-    command
-        ->add_option("--loss PERCENT", flags->loss_percent, "Messages that are lost (default: 30)")
+    command->add_option("--loss PERCENT", flags->loss_percent, "Messages that are lost")
+        ->capture_default_str()
         ->check(CLI::Range(0, 80));
-    command->add_option("--seed N", flags->seed, "Random seed (default: 1)");
+    command->add_option("--seed N", flags->seed, "Random seed")->capture_default_str();
     command->add_flag("--crash", flags->is_crash, "Let each leader crash instead of resigning");
     command->add_flag("--json", flags->is_json, "Print a JSON object for each election");
     command->footer(

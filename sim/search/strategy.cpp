@@ -174,6 +174,10 @@ std::string_view name_of(Strategy strategy) {
     return strategy_names.at(static_cast<std::size_t>(strategy));
 }
 
+std::vector<std::string> all_strategy_names() {
+    return {strategy_names.begin(), strategy_names.end()};
+}
+
 std::optional<Strategy> find_strategy(std::string_view name) {
     const auto found = std::ranges::find(strategy_names, name);
     if (found == strategy_names.end()) return std::nullopt;

@@ -26,6 +26,7 @@ enum class Strategy : std::uint8_t {
 // Returns the name for the command line, such as "random-order".
 std::string_view name_of(Strategy strategy);
 std::optional<Strategy> find_strategy(std::string_view name);
+std::vector<std::string> all_strategy_names();
 
 // Returns the strategy itself, or the one that the portfolio uses for this seed.
 Strategy strategy_of(Strategy strategy, std::uint64_t seed);

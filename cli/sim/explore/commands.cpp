@@ -86,14 +86,7 @@ CLI::Option* add_strategy_option(CLI::App& command,
                                  std::string& strategy,
                                  const std::string& about) {
     return command.add_option("--strategy NAME", strategy, about)
-        ->check(CLI::IsMember({"portfolio",
-                               "uniform",
-                               "swarm",
-                               "paired",
-                               "triggered",
-                               "priority",
-                               "random-order",
-                               "exhaustive"}));
+        ->check({.words = sim::all_strategy_names()});
 }
 
 Expected<sim::Scenario, InputError> read_run(const std::string& file,

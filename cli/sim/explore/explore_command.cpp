@@ -116,10 +116,10 @@ void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& e
                      flags->path,
                      "Scenario file, or a directory of scenarios with chaos lines")
         ->required();
-    add_strategy_option(*command,
-                        flags->strategy,
-                        "portfolio (default), uniform, swarm, paired, triggered, priority, "
-                        "random-order or exhaustive");
+    add_strategy_option(
+        *command,
+        flags->strategy,
+        fmt::format("One of {} (default: portfolio)", fmt::join(sim::all_strategy_names(), ", ")));
     add_search_options(
         *command,
         flags->search,

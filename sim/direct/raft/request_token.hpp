@@ -3,6 +3,7 @@
 // A direct world encodes the sender of a request in its RequestToken, so it needs no table of
 // pending responses.
 
+#include "core/base/check.hpp"
 #include "core/raft/types.hpp"
 
 #include <cstdint>
@@ -24,10 +25,11 @@ struct Token {
 
 //   63..60 asker   59..48 life   47..16 request   15 pre-vote   14..0 copy
 inline raft::RequestToken pack(const Token& token) {
-    return raft::RequestToken(std::uint64_t{token.asker} << 60 |
-                              (std::uint64_t{token.life} & 0xFFF) << 48 |
-                              (token.request & 0xFFFFFFFF) << 16 |
-                              (token.is_pre_vote ? 0x8000U : 0U) | (token.copy & 0x7FFF));
+    // With fewer bits than it needs, a response would silently miss its request.
+    CHECK(token.life <= 0xFFF && token.request <= 0xFFFFFFFF);
+    return raft::RequestToken(std::uint64_t{token.asker} << 60 | std::uint64_t{token.life} << 48 |
+                              token.request << 16 | (token.is_pre_vote ? 0x8000U : 0U) |
+                              (token.copy & 0x7FFF));
 }
 
 inline Token unpack(raft::RequestToken packed) {
