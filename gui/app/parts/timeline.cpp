@@ -91,7 +91,7 @@ void add_timeline(Surface& surface, Box box, const TimelineView& view) {
                       at - Point(0, 21),
                       letters.elide(label_of(moment, *view.cast, surface.tr), axis.distance() - 4),
                       letters);
-        surface.add({.id = "moment/" + std::to_string(i),
+        surface.add({.id = name,
                      .box = Box::around(at, {24, 24}),
                      .name = sentence_of(moment, *view.cast, surface.tr),
                      .corner = 12,

@@ -7,6 +7,7 @@
 #include "gui/stage/details/subjects.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace glasslog::gui::pace {
 namespace {
@@ -74,13 +75,13 @@ public:
 
     bool on(const Facts& facts, Origin at, const kinds::LogTruncated& k) {
         Log* const log = replica_state(logs_, facts, at, k);
-        if (log != nullptr) forget_from(log->entries, k.to);
+        if (log != nullptr) cut_off(*log, k.to);
         return log != nullptr;
     }
 
     bool on(const Facts& facts, Origin at, const kinds::LogOpened& k) {
         Log* const log = replica_state(logs_, facts, at, k);
-        if (log != nullptr) forget_from(log->entries, k.log_end);
+        if (log != nullptr) cut_off(*log, k.log_end);
         return log != nullptr;
     }
 
@@ -161,6 +162,17 @@ private:
         std::string output = {};                  // the topic of that record
         bool is_fenced = false;
     };
+
+    // A transaction whose marker is cut off is open again.
+    static void cut_off(Log& log, Offset end) {
+        forget_from(log.entries, end);
+        std::set<ProducerId> marked;
+        for (auto at = log.entries.rbegin(); at != log.entries.rend(); ++at) {
+            Entry& entry = at->second;
+            if (entry.is_marker) marked.insert(entry.producer);
+            if (!marked.contains(entry.producer)) entry.fate = TransactionFate::open;
+        }
+    }
 
     const Log* leading_log(const Facts& facts, const PartitionName& name) const {
         const PartitionFacts* const partition = facts.partition(name);
