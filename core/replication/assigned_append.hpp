@@ -8,9 +8,9 @@
 
 namespace glasslog::replication {
 
-// Returns the append of `batch`, without its facts. A large batch stays in its request, which has
-// `frame_bytes`, if it nearly fills that. Others are copied, because the tail cache would keep the
-// whole request in memory.
+// Returns the request that appends `batch`; the caller adds `facts`. A large batch that nearly
+// fills its Produce request, of `frame_bytes`, shares that memory. Others are copied, because the
+// tail cache would keep the whole request in memory.
 inline storage::AppendRequest assigned_append(const Bytes& batch,
                                               const protocol::BatchAssignment& assignment,
                                               std::size_t frame_bytes) {

@@ -27,13 +27,13 @@ struct ChaosKind {
 struct Chaos {
     Duration from;
     Duration to = Duration::max();  // without a limit: until the end of the scenario
-    bool is_swarm = false;          // each seed omits some kinds, or a line with a message
+    bool is_swarm = false;          // each seed omits some kinds; on messages, the whole line
     bool is_paired = false;         // a fault is often followed by the same one on another node
     bool is_together = false;       // each strike hits `at_most` targets at the same instant
     bool is_varied = false;         // the arguments of each fault are drawn
     std::string event;              // one of event_words(); empty: at random times
-    std::int16_t api_key = -1;      // It counts if `event` is request_word or response_word
-    bool is_once = false;           // a line with a message causes at most one fault
+    std::int16_t api_key = -1;      // is used if `event` is request_word or response_word
+    bool is_once = false;           // a line on messages causes at most one fault
     std::int64_t percent = 0;       // the share of these events that cause a fault
     std::vector<ChaosKind> kinds;
     std::string targets = "servers";  // or "controllers", "brokers", "clients", "members", …

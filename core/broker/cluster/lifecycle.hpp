@@ -36,12 +36,12 @@ enum class LifeStage : std::uint8_t { starting, recovery, running, leaving, gone
 
 std::string_view name(LifeStage stage);
 
-// Settings of Kafka, with their defaults.
+// The first three are settings of Kafka.
 struct LifeTiming {
     Duration heartbeat_interval = settings::broker_heartbeat_interval.default_value;
     Duration session_timeout = settings::broker_session_timeout.default_value;
     Duration registration_timeout = settings::initial_broker_registration_timeout.default_value;
-    Duration retry_backoff = Duration::milliseconds(100);  // doubles up to the session timeout
+    Duration retry_backoff = Duration::milliseconds(100);  // doubles up to heartbeat_interval
     Duration leave_timeout = Duration::milliseconds(10'000);
     Duration eager_interval = Duration::milliseconds(10);  // while starting
     Duration leaving_interval = Duration::milliseconds(50);

@@ -7,7 +7,7 @@ namespace glasslog::client::operations {
 
 struct RebalanceWish {
     std::set<NodeId> leaving = {};  // they are cordoned and drained
-    bool unregisters = false;       // those brokers, at the end
+    bool unregisters = false;       // the leaving brokers, once they are empty
     std::int64_t throttle = 0;      // bytes per second for each broker; 0: no limit
 };
 
@@ -33,7 +33,7 @@ private:
 
     RebalanceWish wish_;
     std::set<NodeId> cordoned_;
-    std::optional<Assignment> settled_;  // the previous inspection found it at rest
+    std::optional<Assignment> settled_;  // the last one seen while no replica was moving
     Throttle throttle_ = Throttle::unknown;
     Throttle requested_throttle_ = Throttle::unknown;  // by the last Move
     bool has_elected_ = false;

@@ -100,8 +100,12 @@ void PartitionLog::Repairer::ask(Offset from, std::uint32_t attempt) {
         if (batches && !job_ && !batches->empty()) return read_index(std::move(*batches));
         if (batches && job_ && job_->offer(std::move(*batches))) return run_job();
         if (batches && attempt + 1 < attempt_count_max) return ask(from, attempt + 1);
-        source_error_ = batches ? IoError{IoCode::damaged, damage_.path, 0, "no replica has it"}
-                                : std::move(batches).error();
+        source_error_ =
+            batches ? IoError{IoCode::damaged,
+                              damage_.path,
+                              0,
+                              fmt::format("no replica has an intact copy of offset {}", from)}
+                    : std::move(batches).error();
         if (!job_) return finish(Unexpected{*source_error_});
         job_->give_up();
         run_job();
@@ -198,7 +202,8 @@ void PartitionLog::Repairer::take_over(Job change) {
                                    : "it has intact copies of its batches now");
         }
         if (outcome && remains)
-            outcome = Unexpected{IoError{IoCode::damaged, damage.path, 0, "a part is left"}};
+            outcome =
+                Unexpected{IoError{IoCode::damaged, damage.path, 0, "it is repaired only in part"}};
         done(std::move(outcome));
     };
     log.recover_repaired(std::move(change), damage_, std::move(rest), std::move(recovered));

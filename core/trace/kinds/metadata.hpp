@@ -71,8 +71,9 @@ struct MetadataCommitted {
 struct BrokerFenced {
     static constexpr KindFacts kind{84, "broker_fenced", Level::state};
     static constexpr auto about =
-        "A broker was fenced or unfenced. A fenced broker leads no partition and is in no ISR. "
-        "It has just registered, or has sent no heartbeat for too long.";
+        "A broker was fenced or unfenced. A fenced broker leads no partition, and leaves each ISR; "
+        "without eligible leader replicas, the last member stays. It has just registered, or has "
+        "sent no heartbeat for too long.";
 
     NodeId broker = no_node;
     bool is_fenced = false;

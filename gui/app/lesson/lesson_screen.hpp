@@ -32,7 +32,7 @@ public:
     // It is empty outside the course.
     const std::string& name() const { return name_; }
 
-    // A class stays from one lesson to the next.
+    // The poll of the students outlasts a lesson.
     ClassPoll& poll() { return poll_; }
 
     Progress advance(Duration elapsed) override;

@@ -11,8 +11,8 @@ namespace {
 // then not meant for the old producer.
 constexpr Producer nobody;
 
-// An id that exists may grow by half beyond its limit, so that its transaction can end. More would
-// use up the memory that is kept for other tenants.
+// The margin is for the transactions of ids that exist, and for a new id while an idle one is
+// evicted. A wider one would use up the memory that is kept for other tenants.
 std::int64_t with_margin(std::int64_t limit) {
     return limit + std::min(limit / 2, INT64_MAX - limit);
 }
