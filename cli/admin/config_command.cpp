@@ -8,6 +8,7 @@
 #include "cli/common/table.hpp"
 #include "cli/common/topic_pattern.hpp"
 #include "core/client/admin/admin.hpp"
+#include "core/client/admin/quorum.hpp"
 #include "core/client/admin/quotas.hpp"
 
 #include <fmt/format.h>
@@ -32,6 +33,7 @@ using protocol::ConfigSource;
 
 struct SettingsFlags {
     ClientFlags client;
+    std::string controllers;  // --bootstrap-controller; empty: use brokers
     std::optional<std::string> topic;
     std::optional<std::int32_t> broker;
     bool is_for_all_brokers = false;
@@ -43,6 +45,7 @@ struct SettingsFlags {
     std::string each;  // a type of subject
     bool is_kafka_format = false;
     std::vector<std::string> settings;  // KEY, or KEY=VALUE
+    std::vector<std::string> unset_keys;
     bool shows_defaults = false;
     bool is_json = false;
 };
@@ -185,22 +188,27 @@ public:
     ExitCode set() {
         const auto values = parse_key_values(flags_.settings, "settings");
         if (!values) return complain(command_, values.error());
-        const SettingChanges changes(values->begin(), values->end());
+        SettingChanges changes(values->begin(), values->end());
+        for (const std::string& key : flags_.unset_keys) {
+            if (changes[key]) return complain(command_, key + " cannot be both set and unset");
+        }
         if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
         if (!is_quota()) warn_of_ignored(command_, resource_type(), *values);
         if (flags_.is_kafka_format) return ExitCode::done;
         for (const auto& [key, value] : changes)
-            fmt::print("set {}\n", key);
+            fmt::print("{} {}\n", value ? "set" : "unset", key);
         return ExitCode::done;
     }
 
     // Brokers accept the removal of any key, so a mistyped name shows only in what was set before.
     ExitCode unset() {
-        const auto before = read_settings();
-        if (!before) return fail(command_, before.error(), flags_.client);
         SettingChanges changes;
         for (const std::string& key : flags_.settings)
             changes.try_emplace(key);
+        // Only brokers describe settings.
+        if (!flags_.controllers.empty()) return apply(changes);
+        const auto before = read_settings();
+        if (!before) return fail_to_change(before.error());
         ExitCode code = apply(changes);
         if (code != ExitCode::done) return code;
         std::set<std::string> own;
@@ -339,10 +347,11 @@ private:
         if (flags_.topic) return ConfigResource{*flags_.topic, ConfigResourceType::topic};
         if (flags_.group) return ConfigResource{*flags_.group, ConfigResourceType::group};
         if (!flags_.broker) return ConfigResource{"", ConfigResourceType::broker};
-        TRY(session_.wait<void>([this](auto done) { admin_.cluster().refresh(std::move(done)); }));
         const NodeId node(*flags_.broker);
-        if (admin_.cluster().view().find_broker(node) != nullptr)
-            return ConfigResource{std::to_string(node.value()), ConfigResourceType::broker, node};
+        const ConfigResource own{std::to_string(node.value()), ConfigResourceType::broker, node};
+        if (!flags_.controllers.empty()) return own;
+        TRY(session_.wait<void>([this](auto done) { admin_.cluster().refresh(std::move(done)); }));
+        if (admin_.cluster().view().find_broker(node) != nullptr) return own;
         return Unexpected{client::refused(
             protocol::WireError::broker_not_available,
             fmt::format("node {} is not a running broker; see: glasslog quorum describe", node))};
@@ -382,8 +391,16 @@ private:
 
     Expected<void, ClientError> write_configs(const SettingChanges& changes) {
         const auto subject = TRY(resource());
-        return session_.wait<void>(
-            [&](auto done) { admin_.alter_configs(subject, changes, std::move(done)); });
+        if (flags_.controllers.empty()) {
+            return session_.wait<void>(
+                [&](auto done) { admin_.alter_configs(subject, changes, std::move(done)); });
+        }
+        client::QuorumAdmin quorum(session_.runtime(),
+                                   session_.config(),
+                                   client::BootstrapKind::controllers);
+        return session_.wait<void>([&](auto done) {
+            quorum.alter_configs(client::alter_configs_request(subject, changes), std::move(done));
+        });
     }
 
     Expected<void, ClientError> write_quotas(const SettingChanges& changes) {
@@ -397,14 +414,29 @@ private:
 
     ExitCode apply(const SettingChanges& changes) {
         if (is_quota()) {
+            if (!flags_.controllers.empty())
+                return complain(command_,
+                                "quotas need --bootstrap-server, not --bootstrap-controller");
             if (const auto valid = check_quotas(changes); !valid)
                 return complain(command_, valid.error());
         }
         const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
-        if (written) return ExitCode::done;
-        const ExitCode code = fail(command_, written.error(), flags_.client);
-        if (written.error().code == protocol::WireError::invalid_config)
+        return written ? ExitCode::done : fail_to_change(written.error());
+    }
+
+    // A setting can lock everybody out of a broker, or keep it from starting.
+    ExitCode fail_to_change(const ClientError& error) const {
+        const ExitCode code = fail(command_, error, flags_.client);
+        if (error.code == protocol::WireError::invalid_config)
             fmt::print(stderr, "  see all keys and their values with: describe --all\n");
+        const bool is_out_of_reach =
+            error.code == protocol::WireError::broker_not_available ||
+            (error.cause != client::Cause::refused && code != ExitCode::interrupted);
+        if (is_out_of_reach && flags_.broker && flags_.controllers.empty()) {
+            fmt::print(stderr,
+                       "  in KRaft, --bootstrap-controller HOST:PORT changes the settings of a "
+                       "node that cannot be reached\n");
+        }
         return code;
     }
 
@@ -452,11 +484,20 @@ void finish_config_command(CLI::App& command,
     }
     add_kafka_format_flag(command, flags->is_kafka_format, "kafka-configs");
     add_client_flags(command, flags->client);
+    if (work != &SettingsCommand::describe) {
+        command
+            .add_option(
+                "--bootstrap-controller HOST:PORT,...",
+                flags->controllers,
+                "Connect to controllers, as needed for a node that is down or only a controller")
+            ->excludes("--bootstrap-server");
+    }
     const Action chosen = [flags, work, path = fmt::format("config {}", command.get_name())] {
         if (!has_one_subject(*flags))
             return complain(path, "use only one subject; only a user and a client can be combined");
         if (flags->is_json && !flags->each.empty())
             return complain(path, "--each cannot be used with --json");
+        if (!flags->controllers.empty()) flags->client.bootstrap = flags->controllers;
         auto config = cluster_config(flags->client);
         if (!config) return complain(path, config.error());
         SettingsCommand runner(path, *flags, std::move(*config));
@@ -486,6 +527,11 @@ void add_config_command(CLI::App& app, Action& action) {
 
     command = config->add_subcommand("set", "Change settings while the cluster runs");
     command->add_option("settings", flags->settings, "KEY=VALUE; all are set, or none")->required();
+    command
+        ->add_option("--unset KEY",
+                     flags->unset_keys,
+                     "Unset this in the same change; can be repeated")
+        ->one_value_each();
     finish_config_command(*command, flags, &SettingsCommand::set, action);
     command->footer(
         "Examples:\n"
@@ -500,7 +546,11 @@ void add_config_command(CLI::App& app, Action& action) {
                      "Names of the settings; exit code 1 if one was not set")
         ->required();
     finish_config_command(*command, flags, &SettingsCommand::unset, action);
-    command->footer("Examples:\n  glasslog config unset --client importer producer_byte_rate");
+    command->footer(
+        "Examples:\n"
+        "  glasslog config unset --client importer producer_byte_rate\n"
+        "  glasslog config unset --broker 2 max.connections --bootstrap-controller "
+        "127.0.0.1:10092");
 }
 
 }  // namespace glasslog::cli

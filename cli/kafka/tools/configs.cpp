@@ -150,6 +150,15 @@ Expected<Words, InputError> added_settings(const Call& call) {
     return added;
 }
 
+// One command, so that all changes are made or none.
+Words change_command(const Words& settings, const Words& removed_keys) {
+    Words words{"config", settings.empty() ? "unset" : "set"};
+    words.insert(words.end(), settings.begin(), settings.end());
+    for (const std::string& key : removed_keys)
+        words.push_back(settings.empty() ? key : "--unset=" + key);
+    return words;
+}
+
 }  // namespace
 
 Expected<Translation, InputError> describe_entity(Call call) {
@@ -192,8 +201,8 @@ Expected<Translation, InputError> alter_entity(Call call) {
             keys.push_back(key);
         }
     }
-    if (!settings.empty()) lines.add({{"config", "set"}, settings, subject_words(entities)});
-    if (!keys.empty()) lines.add({{"config", "unset"}, keys, subject_words(entities)});
+    if (!settings.empty() || !keys.empty())
+        lines.add({change_command(settings, keys), subject_words(entities)});
     Translation all = lines.done(
         name.empty()
             ? fmt::format("Completed updating default config for {}s in the cluster.", type)
@@ -219,8 +228,7 @@ Expected<Translation, InputError> alter_topic(Call call) {
     CommandLines lines(call, TRY(by_table(call)));
     for (std::string& setting : settings)
         setting = TRY(without_brackets(setting));
-    if (!settings.empty()) lines.add({{"config", "set"}, settings});
-    if (!keys.empty()) lines.add({{"config", "unset"}, keys});
+    lines.add({change_command(settings, keys)});
     return lines.done(fmt::format("Updated config for topic {}.", topic));
 }
 

@@ -299,6 +299,7 @@ constexpr Spelling of_offsets_delete[] = {
 };
 
 constexpr Spelling of_configs[] = {
+    {"--bootstrap-controller", value, "--bootstrap-controller {}"},
     {"--entity-type", value},
     {"--entity-name", value},
     {"--entity-default"},

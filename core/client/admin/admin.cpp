@@ -355,9 +355,9 @@ void Admin::describe_configs(const ConfigResource& subject,
         std::move(done));
 }
 
-void Admin::alter_configs(const ConfigResource& subject,
-                          const std::map<std::string, std::optional<std::string>>& changes,
-                          ClientDone<void> done) {
+protocol::IncrementalAlterConfigsRequest alter_configs_request(
+    const ConfigResource& subject,
+    const std::map<std::string, std::optional<std::string>>& changes) {
     protocol::IncrementalAlterConfigsRequest request;
     protocol::IncrementalAlterConfigsRequest::Resource resource;
     resource.resource_type = subject.type;
@@ -370,9 +370,15 @@ void Admin::alter_configs(const ConfigResource& subject,
                                     .value = value});
     }
     request.resources.push_back(std::move(resource));
+    return request;
+}
+
+void Admin::alter_configs(const ConfigResource& subject,
+                          const std::map<std::string, std::optional<std::string>>& changes,
+                          ClientDone<void> done) {
     retries_.ask<protocol::IncrementalAlterConfigsResponse, void>(
         subject.broker,
-        request,
+        alter_configs_request(subject, changes),
         [subject](const protocol::IncrementalAlterConfigsResponse& response) {
             return only_success(response.responses, subject.name);
         },

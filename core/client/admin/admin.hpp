@@ -8,6 +8,7 @@
 #include "core/client/retries.hpp"
 #include "core/protocol/config_enums.hpp"
 #include "core/protocol/isolation_level.hpp"
+#include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
@@ -73,6 +74,11 @@ struct ConfigEntry {
     bool is_sensitive = false;
     std::vector<ConfigSynonym> synonyms = {};  // highest precedence first (KIP-226)
 };
+
+// A setting without a value is reset to its default. All changes are made, or none.
+protocol::IncrementalAlterConfigsRequest alter_configs_request(
+    const ConfigResource& subject,
+    const std::map<std::string, std::optional<std::string>>& changes);
 
 // Every call retries retriable errors until ClusterConfig::request_timeout, then fails with the
 // last error.

@@ -390,6 +390,23 @@ void QuorumAdmin::unregister_controller(NodeId id, ClientDone<void> done) {
         only_outcome<Calls::Answer>(std::move(done)));
 }
 
+void QuorumAdmin::alter_configs(protocol::IncrementalAlterConfigsRequest request,
+                                ClientDone<void> done) {
+    calls_->run<protocol::IncrementalAlterConfigsResponse>(
+        std::move(request),
+        Calls::Nature::change,
+        [](const protocol::IncrementalAlterConfigsResponse& response)
+            -> Expected<Calls::Answer, ClientError> {
+            if (response.responses.empty())
+                return Unexpected{
+                    ClientError{.cause = Cause::corrupt, .detail = "the response is empty"}};
+            for (const auto& one : response.responses)
+                TRY(check(one.error_code, one.error_message));
+            return Calls::Answer{};
+        },
+        only_outcome<Calls::Answer>(std::move(done)));
+}
+
 void QuorumAdmin::upgrade(bool is_only_checked, ClientDone<void> done) {
     upgrade({{"kraft.version", 1}}, is_only_checked, std::move(done));
 }

@@ -9,6 +9,7 @@
 #include "core/client/client_error.hpp"
 #include "core/client/cluster.hpp"
 #include "core/protocol/messages/cluster/endpoints.hpp"
+#include "core/protocol/messages/configs/incremental_alter_configs.hpp"
 #include "core/protocol/messages/quorum/describe_quorum.hpp"
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
@@ -84,6 +85,10 @@ public:
 
     // Removes the registration of a controller that will not run again (KIP-1312).
     void unregister_controller(NodeId id, ClientDone<void> done);
+
+    // Unlike a broker, a controller changes the settings of any node, also of one that is down or
+    // refuses connections (KIP-919). That node cannot check the values before they are stored.
+    void alter_configs(protocol::IncrementalAlterConfigsRequest request, ClientDone<void> done);
 
     // Upgrades kraft.version to 1, which writes the voters of the configuration files to the log.
     // is_only_checked: only validates the request.

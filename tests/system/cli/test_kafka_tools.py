@@ -216,6 +216,17 @@ def test_quotas_passwords_and_lists_are_set_and_described(tool):
     assert "  cleanup.policy=compact,delete sensitive=false" in tool("configs --describe --topic t")
 
 
+def test_added_and_deleted_settings_are_one_change(tool):
+    tool("topics --create --topic t --config min.compaction.lag.ms=5000")
+
+    tool("configs --alter --topic t --add-config max.compaction.lag.ms=1000 --delete-config min.compaction.lag.ms")
+    tool("configs --alter --topic t --add-config retention.ms=-1 --delete-config retention.ms", code=1)
+    tool("configs --alter --user bob --add-config producer_byte_rate=5 --delete-config consumer_rate", code=1)
+
+    assert re.findall(r"^  (\S+)", tool("configs --describe --topic t"), re.M) == ["max.compaction.lag.ms=1000"]
+    assert tool("configs --describe --user bob") == ""
+
+
 @pytest.mark.parametrize(("line", "reason"), [
     ("kafka-topics.sh --create --topc t", "did you mean --topic?"),
     ("kafka-acls.sh --list", "use: glasslog acl"),
