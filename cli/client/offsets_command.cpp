@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/kafka_format.hpp"
+#include "cli/common/leaders.hpp"
 #include "cli/common/session.hpp"
 #include "cli/common/topic_pattern.hpp"
 #include "core/client/admin/admin.hpp"
@@ -66,8 +67,15 @@ private:
 
     Expected<void, client::ClientError> print_all() {
         Json json = Json::array();
-        for (const client::TopicView& topic : TRY(find_topics())) {
-            const Columns columns = TRY(ask(topic));
+        const auto topics = TRY(find_topics());
+        std::set<client::TopicPartition> all;
+        for (const client::TopicView& topic : topics)
+            all.merge(TRY(chosen_partitions(topic)));
+        const auto offline = TRY(without_leader(session_, admin_, std::move(all)));
+        for (const client::TopicView& topic : topics) {
+            auto partitions = TRY(chosen_partitions(topic));
+            std::erase_if(partitions, [&](const auto& one) { return offline.contains(one); });
+            const Columns columns = TRY(ask({partitions.begin(), partitions.end()}));
             if (flags_.is_json) {
                 add_json(columns, json);
             } else if (flags_.is_kafka_format) {
@@ -78,7 +86,9 @@ private:
             }
         }
         if (flags_.is_json) fmt::print("{}\n", to_text(json));
-        return {};
+        std::fflush(stdout);
+        if (offline.empty()) return {};
+        return Unexpected{no_leader_error(offline)};
     }
 
     static void print_like_kafka(const Listed& offsets) {
@@ -88,22 +98,24 @@ private:
         }
     }
 
-    Expected<Columns, client::ClientError> ask(const client::TopicView& topic) {
-        std::vector<client::TopicPartition> partitions;
+    Expected<std::set<client::TopicPartition>, client::ClientError> chosen_partitions(
+        const client::TopicView& topic) const {
+        std::set<client::TopicPartition> partitions;
         for (const auto& [index, view] : topic.partitions) {
             if (flags_.partitions.empty() ||
                 std::ranges::count(flags_.partitions, index.value()) > 0)
-                partitions.push_back({topic.name, index});
+                partitions.insert({topic.name, index});
         }
-        if (partitions.empty() && flags_.is_regex) return Columns();
-        if (partitions.empty()) {
-            return Unexpected{
-                client::refused(protocol::WireError::unknown_topic_or_partition,
-                                fmt::format("{} has {}",
-                                            flags_.topic,
-                                            counted(topic.partitions.size(), "partition")))};
-        }
+        if (!partitions.empty() || flags_.is_regex) return partitions;
+        return Unexpected{client::refused(
+            protocol::WireError::unknown_topic_or_partition,
+            fmt::format("{} has {}", flags_.topic, counted(topic.partitions.size(), "partition")))};
+    }
+
+    Expected<Columns, client::ClientError> ask(
+        const std::vector<client::TopicPartition>& partitions) {
         Columns columns;
+        if (partitions.empty()) return columns;
         columns.earliest = TRY(list(partitions, client::earliest_timestamp));
         columns.last_stable = TRY(session_.wait<Listed>(
             [&](auto done) { admin_.list_stable_offsets(partitions, std::move(done)); }));

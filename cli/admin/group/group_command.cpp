@@ -4,6 +4,7 @@
 #include "cli/admin/group/report.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/kafka_format.hpp"
+#include "cli/common/leaders.hpp"
 #include "cli/common/session.hpp"
 #include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
@@ -296,6 +297,8 @@ Expected<PartitionSet, ClientError> GroupCommand::selected(const CommittedOffset
 
 Expected<CommittedOffsets, ClientError> GroupCommand::targets(const PartitionSet& partitions,
                                                               const CommittedOffsets& offsets) {
+    const PartitionSet offline = TRY(without_leader(session_, admin_, partitions));
+    if (!offline.empty()) return Unexpected{no_leader_error(offline)};
     client::GroupOffsets at_time;
     if (flags_.to_time_ms) at_time = TRY(log_offsets(partitions, *flags_.to_time_ms));
     const auto starts = TRY(log_offsets(partitions, client::earliest_timestamp));
@@ -306,7 +309,7 @@ Expected<CommittedOffsets, ClientError> GroupCommand::targets(const PartitionSet
         Offset base = flags_.is_to_earliest ? bounds.start : bounds.end;
         if (flags_.to_offset) base = Offset(*flags_.to_offset);
         if (flags_.to_time_ms && at_time.at(partition) != no_offset) base = at_time.at(partition);
-        if (flags_.shift) base = offsets.at(partition).offset;
+        if (flags_.shift && offsets.contains(partition)) base = offsets.at(partition).offset;
         moved[partition].offset = shifted_within(bounds, base, flags_.shift.value_or(0));
     }
     return moved;
@@ -347,7 +350,8 @@ GroupCommand::Outcome GroupCommand::reset() {
             fmt::format("group {} has no committed offsets; add --topic NAME", flags_.group));
     }
     for (const client::TopicPartition& partition : partitions) {
-        if (!flags_.shift || before.contains(partition)) continue;
+        // A shift by 0 is Kafka's --to-current, which takes the log end if nothing is committed.
+        if (flags_.shift.value_or(0) == 0 || before.contains(partition)) continue;
         return complain("group reset",
                         partition.text() + " has no committed offset to shift; use --to-offset");
     }

@@ -196,8 +196,11 @@ void GroupAdmin::describe_with(ClientDone<GroupDescription> done) {
     auto go_on = [this,
                   done = std::move(done)](Expected<GroupDescription, ClientError> found) mutable {
         const WireError code = found ? WireError::none : found.error().code;
-        if (code != WireError::group_id_not_found && code != WireError::unsupported_version)
-            return done(std::move(found));
+        // Only classic groups can have an empty id.
+        const bool may_be_other_type = code == WireError::group_id_not_found ||
+                                       code == WireError::unsupported_version ||
+                                       code == WireError::invalid_group_id;
+        if (!may_be_other_type) return done(std::move(found));
         if constexpr (sizeof...(Others) > 0) {
             describe_with<Others...>(std::move(done));
         } else {
