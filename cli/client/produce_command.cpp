@@ -119,14 +119,20 @@ std::optional<Bytes> unless_null(std::string_view text, const ProduceFlags& flag
     return Bytes::copy_of(as_bytes(text));
 }
 
-// text: "NAME:VALUE,NAME:VALUE" (KIP-798).
-std::vector<client::Header> headers_in(std::string_view text, const ProduceFlags& flags) {
+// text: "NAME:VALUE,NAME:VALUE" (KIP-798). The error says what is wrong with a header.
+Expected<std::vector<client::Header>, std::string> headers_in(std::string_view text,
+                                                              const ProduceFlags& flags) {
     std::vector<client::Header> headers;
     if (text == flags.null_marker) return headers;
     while (!text.empty()) {
         const auto first = take_field(text, flags.header_separator);
         std::string_view pair = first ? *first : std::exchange(text, {});
         const auto name = take_field(pair, flags.header_sign);
+        if (!name && flags.is_strict)
+            return Unexpected{
+                fmt::format("has a header without the separator '{}'", flags.header_sign)};
+        if (name.value_or(pair) == flags.null_marker)
+            return Unexpected{std::string("has a header whose name is null")};
         headers.push_back(
             {std::string(name.value_or(pair)), name ? unless_null(pair, flags) : std::nullopt});
     }
@@ -378,12 +384,15 @@ private:
         if (flags_.is_kafka_format && line.ends_with('\r')) line.remove_suffix(1);
         if (flags_.parses_headers) {
             const auto headers = take_field(line, flags_.headers_end);
-            if (!headers && flags_.is_strict) return reject_line("headers", flags_.headers_end);
-            record.headers = headers_in(headers.value_or(""), flags_);
+            if (!headers && flags_.is_strict)
+                return reject_line(lacking("headers", flags_.headers_end));
+            auto parsed = headers_in(headers.value_or(""), flags_);
+            if (!parsed) return reject_line(parsed.error());
+            record.headers = std::move(*parsed);
         }
         if (!flags_.key_separator.empty()) {
             const auto key = take_field(line, flags_.key_separator);
-            if (!key && flags_.is_strict) return reject_line("key", flags_.key_separator);
+            if (!key && flags_.is_strict) return reject_line(lacking("key", flags_.key_separator));
             if (key) record.key = unless_null(*key, flags_);
         }
         record.value = unless_null(line, flags_);
@@ -397,12 +406,12 @@ private:
         return record;
     }
 
-    std::nullopt_t reject_line(std::string_view part, std::string_view separator) const {
-        fmt::print(stderr,
-                   "glasslog produce: line {} has no {}, because it lacks the separator '{}'\n",
-                   line_count_ + 1,
-                   part,
-                   separator);
+    static std::string lacking(std::string_view part, std::string_view separator) {
+        return fmt::format("has no {}, because it lacks the separator '{}'", part, separator);
+    }
+
+    std::nullopt_t reject_line(const std::string& problem) const {
+        fmt::print(stderr, "glasslog produce: line {} {}\n", line_count_ + 1, problem);
         return std::nullopt;
     }
 
@@ -560,7 +569,7 @@ constexpr const char* produce_examples =
 void add_console_flags(CLI::App& command, ProduceFlags& flags) {
     command.add_flag("--strict",
                      flags.is_strict,
-                     "Stop at a line that lacks the separator after its headers or its key");
+                     "Stop at a line that lacks a separator of its headers or its key");
     command.add_flag("--parse-headers",
                      flags.parses_headers,
                      "A line begins with headers, as NAME:VALUE,..., and a tab");

@@ -61,6 +61,16 @@ def test_a_line_without_its_key_stops_the_producer(tool):
     assert tool("console-consumer --topic t --from-beginning --max-messages 2") == "first\nfourth\n"
 
 
+def test_a_malformed_header_stops_the_producer(tool):
+    producer = "console-producer --topic t --property parse.headers=true --property null.marker=NULL"
+
+    tool(producer, input="a:1,b\tno sign\n", code=1)
+    tool(producer + " --property ignore.error=true", input="NULL:1\tno name\n", code=1)
+    tool(producer + " --property ignore.error=true", input="a:1,b\taccepted\n")
+
+    assert tool("console-consumer --topic t --from-beginning --max-messages 1") == "accepted\n"
+
+
 def test_lines_are_read_as_kafkas_producer_reads_them(tool):
     producer = ("console-producer --topic t --property parse.key=true --property key.separator=: "
                 "--property parse.headers=true --property headers.delimiter=| --property null.marker=NULL")
