@@ -139,6 +139,15 @@ private:
         const std::string stored_id = stored_cluster_id();
         std::string id = plan_.cluster_id.empty() ? stored_id : plan_.cluster_id;
         if (id.empty()) id = default_cluster_id;
+        if (!stored_id.empty() && stored_id != id) {
+            fmt::print(stderr,
+                       "glasslog container: the volume belongs to cluster {0}, not to {1}; set "
+                       "CLUSTER_ID={0}, "
+                       "or empty the volume if this node has never been a part of that cluster\n",
+                       stored_id,
+                       id);
+            return ExitCode::failed;
+        }
         if (!stored_id.empty() && !plan_.scram_users.empty())
             std::fputs(
                 "glasslog container: SCRAM keeps the users and passwords of the first start; "
@@ -218,8 +227,8 @@ private:
                        topic.partition_count,
                        "--replication-factor",
                        count};
-            if (!topic.cleanup_policy.empty())
-                line.insert(line.end(), {"--config", "cleanup.policy=" + topic.cleanup_policy});
+            for (const std::string& setting : topic.settings)
+                line.insert(line.end(), {"--config", setting});
             run_at_broker(std::move(line));
             std::fflush(stdout);
         }

@@ -3,8 +3,10 @@
 #include "cli/common/messages.hpp"
 #include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/base/text/pattern.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/os/process.hpp"
+#include "core/storage/atomic_file.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +28,23 @@ std::set<std::string> mount_points() {
     return points;
 }
 
+// A service named kafka or zoo gives every container variables such as
+// KAFKA_PORT=tcp://10.0.0.1:9092 and ZOO_SERVICE_HOST, which would pass for settings.
+Variables without_services(Variables variables) {
+    const Pattern of_service =
+        *Pattern::compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_[0-9]+_(TCP|UDP)(_.*)?)");
+    std::erase_if(variables, [&](const auto& variable) {
+        const auto& [name, value] = variable;
+        return of_service.matches(name) ||
+               (name.ends_with("_PORT") && value.find("://") != value.npos);
+    });
+    return variables;
+}
+
 }  // namespace
+
+Environment::Environment(Variables variables)
+    : all_(without_services(std::move(variables))), left_(all_) {}
 
 std::string Environment::take(std::initializer_list<std::string_view> names) {
     std::string first;
@@ -124,6 +142,19 @@ std::string directory_on_volume(const Words& candidates, const std::string& mark
             return directory;
     }
     return *std::find_if(candidates.begin(), candidates.end() - 1, is_on_volume);
+}
+
+void note_hidden_volume(const std::string& directory, Plan& plan) {
+    const std::set<std::string> points = mount_points();
+    const std::string parent = storage::parent_of(directory);
+    if (parent == "/" || parent == "/tmp" || !points.contains(parent) ||
+        !points.contains(directory))
+        return;
+    plan.notes.push_back(fmt::format(
+        "the volume at {0} gets no data, because another one is mounted at {1}; unless you have "
+        "mounted that too, the data vanishes with the container, so mount your volume at {1}",
+        parent,
+        directory));
 }
 
 Expected<std::string, InputError> read_secret(const std::string& path) {

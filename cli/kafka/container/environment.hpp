@@ -15,7 +15,7 @@ struct FirstTopic {
     std::string name;
     std::string partition_count;
     std::int16_t replica_count = 1;
-    std::string cleanup_policy;  // empty: the default
+    Words settings = {};  // KEY=VALUE
 };
 
 // The result of a translation.
@@ -35,7 +35,8 @@ struct Plan {
 // Each variable can be taken once, so that those which are left can be reported.
 class Environment {
 public:
-    explicit Environment(Variables variables) : all_(std::move(variables)), left_(all_) {}
+    // Leaves out the variables with which Kubernetes announces its services.
+    explicit Environment(Variables variables);
 
     // Returns the value of the first of these that is set and not empty, or an empty text.
     std::string take(std::initializer_list<std::string_view> names);
@@ -71,6 +72,10 @@ Words items_of(std::string list);
 // of images has its own, and data that is written elsewhere would vanish with the container. One
 // with the entry `mark` has data and comes first, so that a further mount cannot hide that data.
 std::string directory_on_volume(const Words& candidates, const std::string& mark);
+
+// Adds a note if a volume is mounted at the parent of `directory`, and another one hides it there.
+// That is how the image's own volume, which vanishes with the container, takes a user's data.
+void note_hidden_volume(const std::string& directory, Plan& plan);
 
 // Returns the content without the line break at its end.
 Expected<std::string, InputError> read_secret(const std::string& path);

@@ -5,6 +5,7 @@
 
 #include "cli/kafka/container/environment.hpp"
 #include "cli/node/broker/node_flags.hpp"
+#include "cli/node/verify/read_directory.hpp"
 #include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
@@ -18,8 +19,10 @@
 #include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/transactions.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
+#include "core/os/disk/directory_work.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/process.hpp"
+#include "core/storage/checkpoints.hpp"
 #include "core/storage/names.hpp"
 
 #include <fmt/format.h>
@@ -77,6 +80,8 @@ public:
         TRY(add_stores(environment_, plan_));
         TRY(add_logins(environment_, plan_));
         choose_directory();
+        for (const std::string& directory : broker::directories_in(text(settings::log_dirs)))
+            note_hidden_volume(directory, plan_);
         complete_defaults();
         report_the_rest();
         return std::move(plan_);
@@ -148,21 +153,34 @@ private:
             [&](char c) { return separators.find(c) != separators.npos; },
             '\n');
         for (const std::string_view entry : split_list(list, '\n')) {
-            const std::vector<std::string_view> parts = split_list(entry, ':');
-            const auto replica_count =
-                parts.size() < 3 ? std::nullopt : parse_digits<std::int16_t>(parts[2]);
-            if (!replica_count || parts.size() > 4) {
-                plan_.notes.push_back(
-                    fmt::format("'{}' in KAFKA_CREATE_TOPICS has no effect; write "
-                                "NAME:PARTITIONS:REPLICAS[:POLICY]",
-                                entry));
+            if (auto topic = first_topic(entry)) {
+                plan_.topics.push_back(std::move(*topic));
                 continue;
             }
-            plan_.topics.push_back({std::string(parts[0]),
-                                    std::string(parts[1]),
-                                    *replica_count,
-                                    std::string(parts.size() == 4 ? parts[3] : "")});
+            plan_.notes.push_back(
+                fmt::format("'{}' in KAFKA_CREATE_TOPICS has no effect; write "
+                            "NAME:PARTITIONS:REPLICAS[:POLICY]",
+                            entry));
         }
+    }
+
+    // wurstmeister's script passes the policy to kafka-topics without quotes, so people append
+    // further settings to it: "orders:1:1:compact --config=retention.ms=1000".
+    static std::optional<FirstTopic> first_topic(std::string_view entry) {
+        const std::size_t options_at = std::min(entry.find(" --"), entry.size());
+        const auto parts = split_list(entry.substr(0, options_at), ':');
+        if (parts.size() < 3 || parts.size() > 4) return std::nullopt;
+        const auto replica_count = parse_digits<std::int16_t>(parts[2]);
+        if (!replica_count) return std::nullopt;
+        FirstTopic topic{std::string(parts[0]), std::string(parts[1]), *replica_count};
+        if (parts.size() == 4) topic.settings.push_back(fmt::format("cleanup.policy={}", parts[3]));
+        for (std::string_view word : split_list(entry.substr(options_at), ' ')) {
+            if (word == "--config") continue;
+            if (word.starts_with("--config=")) word.remove_prefix(word.find('=') + 1);
+            if (word.starts_with('-')) return std::nullopt;
+            topic.settings.emplace_back(word);
+        }
+        return topic;
     }
 
     // Takes the variables that name a setting. As in Bitnami's image, KAFKA_X overrides
@@ -179,8 +197,6 @@ private:
                                             : renamed->second;
                 if (!is_setting(key)) continue;
                 environment_.take({name});
-                // Kubernetes sets KAFKA_PORT to a URL if a service has the name kafka.
-                if (key == settings::port.key && value.find("://") != value.npos) continue;
                 if (value.empty() &&
                     !key.ends_with(settings::ssl_endpoint_identification_algorithm.key))
                     continue;
@@ -370,6 +386,34 @@ private:
                 text(settings::advertised_listeners).find("://" + servers) != std::string::npos);
     }
 
+    // wurstmeister's brokers, which all have ZooKeeper, can share one volume, and name their
+    // directories after their hosts. A recreated container has a new host name, and would start
+    // empty beside its data.
+    std::string wurstmeister_directory() {
+        if (!has(settings::zookeeper_connect)) return "/kafka/kafka-logs";
+        std::string own = "/kafka/kafka-logs-" + os::host_name();
+        const auto entries = os::list_directory("/kafka");
+        if (!entries || os::path_exists(own)) return own;
+        const auto id = parse_digits<std::int32_t>(text(settings::broker_id));
+        Words earlier;
+        for (const runtime::DirectoryEntry& entry : *entries) {
+            if (!entry.name.starts_with("kafka-logs-")) continue;
+            const auto meta_text = read_meta_text("/kafka/" + entry.name);
+            if (!meta_text) continue;
+            const auto meta = storage::decode_meta_properties(meta_text->view());
+            if (meta && (!id || meta->node_id == NodeId(*id)))
+                earlier.push_back("/kafka/" + entry.name);
+        }
+        if (id && earlier.size() == 1) return earlier.front();
+        if (earlier.empty()) return own;
+        std::ranges::sort(earlier);
+        plan_.notes.push_back(fmt::format(
+            "this broker starts empty in {}; if its data is in {}, name that in KAFKA_LOG_DIRS",
+            own,
+            fmt::join(earlier, " or ")));
+        return own;
+    }
+
     // Most images ignore log.dir, so a file can set it and yet keep its data on a usual volume. For
     // Bitnami, the variable names the folder of Java's log.
     void choose_directory() {
@@ -378,13 +422,11 @@ private:
                 fmt::format("{}/{}", text(settings::log_dir), storage::meta_file_name)))
             drop(settings::log_dir.key, "");
         if (has(settings::log_dirs)) return;
-        // wurstmeister's brokers, which all have ZooKeeper, can share one volume.
-        const std::string suffix = has(settings::zookeeper_connect) ? '-' + os::host_name() : "";
         // The image declares the last one as a volume, so a user's own must come before it.
         Words candidates{"/bitnami/kafka/data",
                          "/tmp/kafka-logs",
                          "/tmp/kraft-combined-logs",
-                         "/kafka/kafka-logs" + suffix,
+                         wurstmeister_directory(),
                          "/var/lib/kafka/data"};
         if (has(settings::log_dir)) {
             candidates.insert(candidates.begin(), text(settings::log_dir));

@@ -101,9 +101,8 @@ Expected<Plan, InputError> plan_zookeeper(Environment environment) {
     const std::string servers = environment.take({"ZOOKEEPER_SERVERS", "ZOO_SERVERS"});
     add_ensemble(servers, plan);
     add_ensemble(environment.take({"ZOO_CFG_EXTRA"}), plan);
-    // Kubernetes sets ZOO_PORT to a URL if a service has the name zoo.
     const std::string port = environment.take({"ZOO_PORT_NUMBER", "ZOO_PORT"});
-    if (!port.empty() && port.find("://") == port.npos) plan.settings["clientPort"] = port;
+    if (!port.empty()) plan.settings["clientPort"] = port;
     environment.take({"KAFKA_OPTS", "KAFKA_HOME"});
     for (const auto& [name, value] : environment.take_all("KAFKA_"))
         plan.notes.push_back(name + " has no effect on ZooKeeper");
@@ -128,6 +127,7 @@ Expected<Plan, InputError> plan_zookeeper(Environment environment) {
                                                    "/opt/zookeeper-3.4.6/data",
                                                    "/var/lib/zookeeper/data"},
                                                   "glasslog"));
+    note_hidden_volume(plan.settings["dataDir"], plan);
     const std::string id_file = os::absolute_path(plan.settings["dataDir"]) + "/myid";
     if (!id.empty()) plan.files[id_file] = id;
     if (!servers.empty() && !os::path_exists(id_file)) plan.files.try_emplace(id_file, "1");

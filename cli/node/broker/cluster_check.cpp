@@ -1,9 +1,11 @@
 #include "cli/node/broker/cluster_check.hpp"
 
 #include "cli/node/broker/stored_voters.hpp"
+#include "cli/node/broker/variables.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/config/settings/controllers.hpp"
+#include "core/os/process.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -182,12 +184,15 @@ void ClusterCheck::receive(const runtime::Endpoint& at, const Described& respons
                response->cluster_id != directory_.cluster_id) {
         mistakes_.push_back(fmt::format(
             "{0} was formatted for cluster {1}, but the controller at {2} belongs to cluster "
-            "{3:.100}; correct {4}, or format an empty directory with --cluster-id {3:.100}",
+            "{3:.100}; correct {4}, or {5}{3:.100}",
             config_.log_directory,
             directory_.cluster_id,
             at.text(),
             response->cluster_id,
-            setting_));
+            setting_,
+            os::environment(container_mark) == "1"
+                ? "empty the volume and set CLUSTER_ID="
+                : "format an empty directory with --cluster-id "));
     } else if (response && is_only_voter() && !suggests_second_cluster(*response)) {
         if (!first_response_) first_response_ = response;
     } else if (response && !has_leader_) {

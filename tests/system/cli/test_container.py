@@ -49,7 +49,8 @@ TRANSLATIONS = [
      "clientPort=2181 server.7=a:1:2 server.9=b:3:4 4lw.commands.whitelist=ruok"),
     ("ZOO_SERVERS=server.3=a:1:2;2181", "server.3=a:1:2;2181"),
     ("KAFKA_ZOOKEEPER_PORT=tcp://x:1 KAFKA_AUTHORIZATION_ENABLED=false", "node.id=1"),
-    ("ZOO_PORT=tcp://x:1", "clientPort=2181"),
+    ("ZOO_MY_ID=1 ZOO_PORT=tcp://x:1 ZOOKEEPER_CLIENT_PORT=tcp://x:1", "clientPort=2181"),
+    ("ZOO_SERVICE_HOST=x ZOO_PORT=tcp://x:1 ZOO_PORT_1_TCP_ADDR=x ZOOKEEPER_CLIENT_PORT=tcp://x:1", "node.id=1"),
     ("KAFKA_LISTENERS=SSL://:1 KAFKA_TLS_CLIENT_AUTH=required", "ssl.client.auth=required"),
     ("KAFKA_CONTROLLER_QUORUM_VOTERS=1@0.0.0.0:9093",
      "controller.quorum.voters=1@localhost:9093 share.coordinator.state.topic.replication.factor=1"),
@@ -181,7 +182,8 @@ def test_a_broker_with_its_own_login_gets_no_default_user(spawn, terminal, tmp_p
 
 
 @pytest.mark.parametrize(("topics", "separator"), [('"too-big:1:3,a:2:1,b:1:1:compact"', ""),
-                                                   ("a:2:1\nb:1:1:compact\n", "$'\n'")])
+                                                   ("a:2:1\nb:1:1:compact\n", "$'\n'"),
+                                                   ("a:2:1,b:1:1:compact --config=segment.ms=1000", "")])
 def test_the_topics_of_a_variable_are_created(spawn, terminal, tmp_path, topics, separator):
     address = f"127.0.0.1:{free_port()}"
     spawn("container", env=variables_of(
@@ -189,10 +191,61 @@ def test_the_topics_of_a_variable_are_created(spawn, terminal, tmp_path, topics,
         f"TMPDIR={tmp_path}") | {"KAFKA_CREATE_TOPICS": topics, "KAFKA_CREATE_TOPICS_SEPARATOR": separator})
 
     until(lambda: terminal.at(address)("topic list", code=None) == "a\nb\n", lambda: "the topics are missing")
-    assert "cleanup.policy=compact" in terminal.at(address)("topic describe b")
+    described = terminal.at(address)("topic describe b")
+    assert "cleanup.policy=compact" in described
+    assert ("segment.ms=1000" in described) == ("--config" in topics)
 
 
 def test_a_plain_broker_names_the_variables_that_it_ignores(spawn):
     broker = spawn("broker", "--temporary", env=variables_of("KAFKA_NUM_PARTITIONS=3 KAFKA_HOME=/opt"))
 
     assert any("the variables KAFKA_NUM_PARTITIONS are ignored" in line for line in broker.stderr)
+
+
+def test_a_volume_of_another_cluster_is_explained_by_its_variable(terminal, tmp_path):
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/meta.properties").write_text("version=1\nnode.id=1\ncluster.id=5L6g3nShT-eMCtK--X86sw\n")
+    variables = variables_of(f"KAFKA_LOG_DIRS={tmp_path}/data CLUSTER_ID=kQHv733NQIew9aw9uCXnDA TMPDIR={tmp_path}")
+
+    assert "CLUSTER_ID=5L6g3nShT-eMCtK--X86sw" in terminal("container", env=variables, code=1)
+
+
+# A new root with the machine's programs. The arguments are the program, and then the places of the volumes.
+IN_NEW_ROOT = """
+program=$1; shift
+for folder in /bin /lib /lib64 /usr /etc /proc "${program%/*}"; do
+    [ ! -e $folder ] || { mkdir -p root$folder && mount --rbind $folder root$folder; }
+done
+for volume; do mkdir -p root$volume && mount --bind root$volume root$volume; done
+exec /usr/sbin/chroot root $program container --print
+"""
+
+
+@pytest.fixture
+def with_volumes(terminal):
+    """Returns what `container --print` says among these volumes, which lie below the folder `root`."""
+    if subprocess.run(["unshare", "-rm", "true"], check=False).returncode != 0:
+        pytest.skip("this user cannot have mounts of its own")
+    return lambda variables, *volumes: subprocess.run(
+        ["unshare", "-rm", "sh", "-ec", IN_NEW_ROOT, "-", terminal.program, *volumes], cwd=terminal.folder,
+        env=variables_of(variables), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
+
+
+def test_a_recreated_container_finds_the_directory_of_its_broker(terminal, with_volumes):
+    for number in (1, 2):
+        folder = terminal.folder / f"root/kafka/kafka-logs-host{number}"
+        folder.mkdir(parents=True)
+        (folder / "meta.properties").write_text(f"version=0\nbroker.id={number}\ncluster.id=5L6g3nShT-eMCtK--X86sw\n")
+    connect = "KAFKA_ZOOKEEPER_CONNECT=zk:2181"
+
+    assert "log.dirs=/kafka/kafka-logs-host2\n" in with_volumes(f"{connect} KAFKA_BROKER_ID=2", "/kafka")
+    assert "kafka-logs-host" not in with_volumes(f"{connect} KAFKA_BROKER_ID=3", "/kafka")
+    assert "if its data is in /kafka/kafka-logs-host1 or" in with_volumes(connect, "/kafka")
+
+
+@pytest.mark.parametrize(("variables", "folder"), [("KAFKA_NODE_ID=1", "kafka"), ("ZOO_MY_ID=1", "zookeeper")])
+def test_a_volume_that_the_images_own_one_hides_is_named(with_volumes, variables, folder):
+    own = f"/var/lib/{folder}/data"
+
+    assert "gets no data" not in with_volumes(variables, own)
+    assert f"mount your volume at {own}" in with_volumes(variables, f"/var/lib/{folder}", own)
