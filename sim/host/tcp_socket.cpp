@@ -142,11 +142,12 @@ void TcpSocket::adopt(std::unique_ptr<runtime::Connection> connection) {
 }
 
 void TcpSocket::receive() {
-    if (state_ != State::open || has_input_ended_ || available() >= buffer_bytes_max) return;
+    if (state_ != State::open || has_peer_ended_ || available() >= buffer_bytes_max) return;
     if (std::exchange(is_busy_, true)) return;
     connection_->read(buffer_bytes_max, then([this](auto& bytes) {
                           is_busy_ = false;
-                          has_input_ended_ = has_input_ended_ || bytes->empty();
+                          has_peer_ended_ = bytes->empty();
+                          has_input_ended_ = has_input_ended_ || has_peer_ended_;
                           received_.push(as_text(bytes->view()));
                           receive();
                       }));

@@ -65,9 +65,10 @@ private:
     std::deque<std::unique_ptr<runtime::Connection>> backlog_;
     ByteQueue received_;
     std::uint64_t edge_count_ = 1;
-    bool is_busy_ = false;        // A read or an accept of the network is in progress.
-    bool has_been_full_ = false;  // A writer waits for room.
-    bool has_input_ended_ = false;
+    bool is_busy_ = false;          // A read or an accept of the network is in progress.
+    bool has_been_full_ = false;    // A writer waits for room.
+    bool has_input_ended_ = false;  // A read that finds no bytes returns 0, and does not wait.
+    bool has_peer_ended_ = false;   // As in Linux, bytes still arrive after SHUT_RD, until this.
     bool has_output_ended_ = false;
     runtime::Gate gate_;
 };

@@ -63,6 +63,10 @@ Expected<jepsen::Judgement, InputError> judge_edn(const HistoryFlags& flags) {
     return Unexpected{InputError{flags.file, "it has no operation of a client", expected, {}}};
 }
 
+bool is_inconclusive(const jepsen::Judgement& judgement) {
+    return judgement.is_valid() && judgement.statistics.known_value_count == 0;
+}
+
 Json json_of(const jepsen::Judgement& judgement) {
     Json anomalies = Json::object();
     for (const auto& [kind, tally] : judgement.tallies) {
@@ -71,7 +75,7 @@ Json json_of(const jepsen::Judgement& judgement) {
                                     {"first", describe(tally.first)}};
     }
     const jepsen::Statistics& statistics = judgement.statistics;
-    return {{"is_valid", judgement.is_valid()},
+    return {{"is_valid", is_inconclusive(judgement) ? Json() : Json(judgement.is_valid())},
             {"operations", statistics.operation_count},
             {"anomalies", anomalies},
             {"worst_realtime_lag_ms", statistics.worst_realtime_lag.milliseconds()},
@@ -88,6 +92,7 @@ void print_judgement(const jepsen::Judgement& judgement) {
                    tally.is_allowed ? ", allowed" : "",
                    describe(tally.first));
     }
+    if (is_inconclusive(judgement)) return;
     fmt::print("{}: {} operations; a poll was at most {} behind\n",
                judgement.is_valid() ? "valid" : "invalid",
                judgement.statistics.operation_count,
@@ -103,7 +108,7 @@ ExitCode check_edn(const HistoryFlags& flags) {
         print_judgement(*judgement);
     }
     if (!judgement->is_valid()) return ExitCode::failed;
-    if (judgement->statistics.known_value_count > 0) return ExitCode::done;
+    if (!is_inconclusive(*judgement)) return ExitCode::done;
     fmt::print(stderr, "inconclusive: no send or poll with a value is ok, so nothing was tested\n");
     return ExitCode::false_green;
 }

@@ -253,3 +253,21 @@ def test_explore_notices_a_guest_that_is_not_deterministic(terminal):
 
     assert "--check-determinism" in output
     assert "guest_printed" in difference
+
+
+@pytest.mark.quick
+def test_bytes_still_arrive_after_a_socket_has_shut_its_input(terminal):
+    output = python(terminal, """
+        import socket, time
+        listener = socket.create_server(("127.0.0.1", 7000))
+        reader = socket.create_connection(("127.0.0.1", 7000))
+        writer, _ = listener.accept()
+        reader.shutdown(socket.SHUT_RD)
+        print(reader.recv(99))
+        for word in b"one", b"two":
+            writer.send(word)
+            time.sleep(0.5)
+            print(reader.recv(99))
+        """)
+
+    assert lines_of(output) == ["b''", "b'one'", "b'two'"]

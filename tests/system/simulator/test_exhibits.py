@@ -82,7 +82,8 @@ def test_the_history_of_a_replay_shows_the_lost_write(terminal, tmp_path):
 
     (tmp_path / "history.edn").write_text(lines(history))
     assert "lost-write: " in terminal("sim trace history history.edn", code=1)
-    terminal("sim trace history --jepsen -", input=lines(history[:1]), code=4)
+    assert "valid" not in terminal("sim trace history --jepsen -", input=lines(history[:1]), code=4)
+    assert '"is_valid":null' in terminal("sim trace history --jepsen - --json", input=lines(history[:1]), code=4)
 
     history[2] = re.sub(":value .*", "", history[2])
     (tmp_path / "history.edn").write_text(lines(history))
