@@ -8,6 +8,7 @@ import pytest
 
 from harness.place import ROOT
 from harness.ports import free_port
+from harness.protocol.requests import Peer
 from harness.waiting import eventually
 from harness.zookeeper.zookeeper_server import Server
 
@@ -210,6 +211,13 @@ def test_offsets_move_only_where_and_when_they_are_told(tool):
     assert tool("consumer-groups --delete-offsets --group g --topic t:1").splitlines() == [
         "Request succeeded for deleting offsets from group g.", "",
         "TOPIC           PARTITION  STATUS         ", "t               1          Successful     "]
+
+
+def test_a_group_with_an_empty_id_is_described(broker, tool):
+    tool("topics --create --topic t")
+    assert Peer(broker).commit("", "t", 0) == 0
+
+    assert re.search(r" t +0 +0 ", tool("consumer-groups --describe --all-groups"))
 
 
 def test_quotas_passwords_and_lists_are_set_and_described(tool):

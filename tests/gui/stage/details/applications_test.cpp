@@ -30,6 +30,24 @@ TEST(TransactionsDetailTest, AnAbortStrikesOnlyTheRecordsOfItsTransaction) {
     EXPECT_EQ(lab.node("display").status.tone, Tone::harm);
 }
 
+TEST(TransactionsDetailTest, ATransactionWhoseMarkerIsLostIsOpenAgain) {
+    DetailsLab lab(R"(
+stage   records
+cluster brokers b1
+topic   orders flush.messages=2
+load    website produce orders rate 0/s transaction 2
+at 0s   draw transactions
+at 2s   send website
+        send website
+at 3s   power-loss b1 for 1s
+at 6s   say "The records were flushed, and their marker was not."
+end at 7s)");
+
+    lab.play_to(1);
+
+    EXPECT_THAT(lab.lines_of(lab.log("b1", "orders").spans), ElementsAre("0-1 still open"));
+}
+
 TEST(TransactionsDetailTest, AFencedProducerKeepsItsOldEpoch) {
     auto lab = DetailsLab::of_lesson("zombie");
 

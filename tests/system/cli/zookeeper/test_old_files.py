@@ -4,6 +4,7 @@ import os
 import re
 import socket
 import struct
+import time
 
 import pytest
 
@@ -190,3 +191,21 @@ def test_the_old_advertised_host_applies_beside_a_listener(cluster):
     broker.launch().logged("listening on")
 
     assert f"PLAINTEXT://localhost:{port}" in server.zk("get", "/brokers/ids/1")
+
+
+@pytest.mark.quick
+def test_a_list_that_an_acl_denies_is_logged_once(cluster, new_broker):
+    server = cluster(kind=Server)
+    zk = zk_at(server.binary, server.address)
+    zk("create", "/kafka")
+    zk("create", "/kafka/brokers")
+    zk("create", "/kafka/brokers/topics", "--acl", "world:anyone:cdwa")
+    broker = new_broker(server, "data", "broker.id=1")
+
+    broker.launch().logged("cannot list the znode")
+    time.sleep(2.5)  # It asks again every second.
+
+    assert broker.log().count("cannot list the znode") == 1
+    zk("delete", "/kafka/brokers/topics")
+    zk("create", "/kafka/brokers/topics")
+    broker.logged("listening on")

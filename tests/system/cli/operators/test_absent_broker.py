@@ -1,0 +1,41 @@
+"""Commands in a cluster of which one broker cannot be reached."""
+import pytest
+
+from harness.cluster import Cluster
+
+pytestmark = [pytest.mark.quick, pytest.mark.timeout(240)]
+
+
+@pytest.fixture
+def pair(glasslog):
+    with Cluster(glasslog.path, ["combined", "broker"], {"offsets.topic.replication.factor": 1}) as cluster:
+        yield cluster
+
+
+def test_a_partition_without_a_leader_hides_no_other(pair, terminal):
+    client = terminal.at(pair.node(1).broker)
+    client("topic create __consumer_offsets --replica-assignment 1")
+    client("topic create a --replica-assignment 1,2")
+    client("topic create b --replica-assignment 1")
+    pair.node(2).stop()
+
+    listed = terminal(f"kafka-get-offsets --topic '[ab]' --bootstrap-server {pair.node(1).broker}", code=1)
+    refused = client("group reset g --topic a --to-latest", code=1)
+
+    assert listed.startswith("a:0:0\nb:0:0\n")
+    assert "LEADER_NOT_AVAILABLE: a-1" in listed
+    assert "LEADER_NOT_AVAILABLE: a-1" in refused
+    assert "a-0" in client("group reset g --topic a --partition 0 --shift-by 0")
+
+
+def test_a_controller_removes_the_setting_that_locks_a_broker_out(pair, terminal):
+    client = terminal.at(pair.node(1).broker)
+    client("config set --broker 2 max.connections.per.ip=0 max.connections.per.ip.overrides=10.9.9.9:5")
+    terminal.soon("--bootstrap-controller",
+                  f"config unset --broker 2 num.io.threads --request-timeout 2000 -b {pair.node(1).broker}", code=None)
+
+    terminal(f"kafka-configs --alter --broker 2 --delete-config max.connections.per.ip "
+             f"--bootstrap-controller {pair.node(1).controller}")
+
+    assert "max.connections.per.ip " not in client.soon("max.connections.per.ip.overrides", "config describe --broker 2",
+                                                        code=None)
