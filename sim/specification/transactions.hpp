@@ -138,8 +138,7 @@ inline constexpr PropertySubject transaction_subject{
     .introduction =
         "The first six compare what clients have seen with the final logs, so `glasslog sim "
         "trace history` also checks them for a real cluster. The others compare each partition "
-        "with the "
-        "committed records of the coordinator.",
+        "with the committed records of the coordinator.",
     .properties = property::transaction_list};
 
 }  // namespace glasslog::sim

@@ -142,8 +142,8 @@ private:
         if (!stored_id.empty() && stored_id != id) {
             fmt::print(stderr,
                        "glasslog container: the volume belongs to cluster {0}, not to {1}; set "
-                       "CLUSTER_ID={0}, "
-                       "or empty the volume if this node has never been a part of that cluster\n",
+                       "CLUSTER_ID={0}, or empty the volume if this node has never been a part of "
+                       "that cluster\n",
                        stored_id,
                        id);
             return ExitCode::failed;

@@ -25,8 +25,7 @@ std::optional<std::string> objection_to_guests(const ScenarioOrigin& origin, Gue
     if (policy == GuestPolicy::allowed || !origin.is_link) return std::nullopt;
     return fmt::format(
         "a link starts no guest; read it with glasslog sim run --print {}, and if you trust it, "
-        "save "
-        "that text as a scenario",
+        "save that text as a scenario",
         origin.path);
 }
 

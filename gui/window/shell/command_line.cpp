@@ -181,8 +181,7 @@ manual::Command command_line() {
         {{"--lesson"},
          "NAME",
          "Play this lesson or exercise; glasslog sim course lessons lists them. With --export, "
-         "there can "
-         "be several, separated by commas."},
+         "there can be several, separated by commas."},
         {{"--part"}, "NUMBER", "With --export: all lessons of this part; 1 is the first hour."},
         {{"--workshop"}, "", "Open the workshop, with the scenario INPUT if there is one."},
         {{"--allow-guests"},
