@@ -145,6 +145,14 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
     return exit_of(report);
 }
 
+// The run that is judged comes last, because the detectors need a process that has run nothing.
+ExitCode check_and_run(const sim::Scenario& scenario, const SimFlags& flags) {
+    const ExitCode checked = report_leaks(scenario, flags.other_builds, flags.is_json);
+    if (checked != ExitCode::done && checked != ExitCode::false_green) return checked;
+    const ExitCode judged = run_one(scenario, flags);
+    return judged == ExitCode::done ? checked : judged;
+}
+
 ExitCode run(const SimFlags& flags) {
     const GuestPolicy policy = flags.only_prints ? GuestPolicy::inert : GuestPolicy::unless_link;
     const auto scenario =
@@ -154,7 +162,7 @@ ExitCode run(const SimFlags& flags) {
         fmt::print("{}", sim::print(*scenario));
         return ExitCode::done;
     }
-    if (flags.checks_determinism) return report_leaks(*scenario, flags.other_builds, flags.is_json);
+    if (flags.checks_determinism) return check_and_run(*scenario, flags);
     const bool has_tape = !flags.tape.empty();
     const auto apart = check_output(has_tape ? "--tape" : "--trace",
                                     has_tape ? flags.tape : flags.trace,
@@ -207,20 +215,19 @@ void add_action(CLI::App& command,
         [flags, &action, perform] { action = [flags, perform] { return perform(*flags); }; });
 }
 
-// Adds the options that do something else with the scenario than to judge a run.
-void add_other_modes(CLI::App& command, SimFlags& flags) {
+void add_checking_options(CLI::App& command, SimFlags& flags) {
     auto* print = command.add_flag("--print",
                                    flags.only_prints,
                                    "Only check the scenario, and print it with its defaults");
-    auto* check = command.add_flag("--check-determinism",
-                                   flags.checks_determinism,
-                                   "Only repeat the run in circumstances that must not matter, and "
-                                   "show the first event that differs");
-    for (const char* other : {"--seeds", "--trace", "--tape", "--properties"}) {
+    auto* check = command.add_flag(
+        "--check-determinism",
+        flags.checks_determinism,
+        "First check that other addresses, variables and earlier runs change no event");
+    for (const char* other : {"--seeds", "--trace", "--tape"}) {
         print->excludes(other);
         check->excludes(other);
     }
-    print->excludes(check)->excludes("--json");
+    print->excludes(check)->excludes("--json")->excludes("--properties");
     command
         .add_option("--against PROGRAM",
                     flags.other_builds,
@@ -260,7 +267,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
         ->check(CLI::IsMember({"en", "pt_BR"}));
     add_properties_flag(*command, flags->lists_properties);
     command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
-    add_other_modes(*command, *flags);
+    add_checking_options(*command, *flags);
     command->footer(run_examples + scenario_words_help());
     add_action(*command, flags, action, run);
 }

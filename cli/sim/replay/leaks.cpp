@@ -19,6 +19,7 @@
 
 #include <array>
 #include <filesystem>
+#include <functional>
 #include <sys/mman.h>
 
 namespace glasslog::cli {
@@ -26,6 +27,16 @@ namespace {
 
 using Events = std::vector<trace::Event>;
 using Words = std::vector<std::string>;
+
+enum class Detected : std::uint8_t { nothing, leak, unavailable };
+
+struct Detection {
+    std::string detector;
+    std::string about;  // what it varies
+    Detected result = Detected::nothing;
+    std::uint64_t event = 0;  // the id of the first event that a leak may affect
+    std::string text;         // where the leak is, or why the detector is unavailable
+};
 
 // A number that a forked process can still write when it may make no system call.
 class SharedCount {
@@ -222,8 +233,7 @@ void print_detection(const Detection& detection, bool is_json) {
         fmt::print("    {}\n", line);
 }
 
-}  // namespace
-
+// `report` is called after each detector. Fails if the plain run leaves no trace.
 Expected<void, IoError> check_for_leaks(const sim::Scenario& scenario,
                                         const std::vector<std::string>& other_builds,
                                         const std::function<void(const Detection&)>& report) {
@@ -233,6 +243,8 @@ Expected<void, IoError> check_for_leaks(const sim::Scenario& scenario,
     TRY(os::remove_tree(directory));
     return searched;
 }
+
+}  // namespace
 
 ExitCode report_leaks(const sim::Scenario& scenario,
                       const std::vector<std::string>& other_builds,
@@ -246,6 +258,7 @@ ExitCode report_leaks(const sim::Scenario& scenario,
     });
     if (!checked) return complain("sim run", checked.error().text());
     if (has_leak) return ExitCode::nondeterminism;
+    if (is_complete && !is_json) fmt::print("only the seed determines this run\n\n");
     return is_complete ? ExitCode::done : ExitCode::false_green;
 }
 

@@ -2,7 +2,6 @@
 
 #include "cli/sim/exhibits/matrix.hpp"
 #include "cli/sim/explore/explorer.hpp"
-#include "cli/sim/replay/leaks.hpp"
 #include "cli/sim/workers.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/timeline/snapshot/timeline.hpp"
@@ -156,15 +155,6 @@ Figure false_alarms(Duration length) {
     return count;
 }
 
-Figure leak_count(Duration /*length*/) {
-    std::int64_t count = 0;
-    const auto checked =
-        check_for_leaks(bench_scenario(three_brokers, swarm_load), {}, [&](const Detection& one) {
-            count += one.result == Detected::nothing ? 0 : 1;
-        });
-    return checked ? Figure(count) : std::nullopt;
-}
-
 // --- finding and shrinking
 
 Figure missed_exhibits(Duration /*length*/) {
@@ -271,7 +261,7 @@ Figure history_memory(Duration /*length*/) {
 
 using enum Aim;
 
-constexpr std::array<Benchmark, 19> all_benchmarks{{
+constexpr std::array<Benchmark, 18> all_benchmarks{{
     {"direct-election", "events/s", at_least, 3'000'000, per_second<direct_events>},
     {"direct-swarm", "seeds/h on 2 cores", at_least, 500'000, per_second<direct_seed>},
     {"elections-lossy-5", "elections/s", at_least, std::nullopt, per_second<lossy_elections>},
@@ -283,7 +273,6 @@ constexpr std::array<Benchmark, 19> all_benchmarks{{
     {"full-swarm", "seeds/h on 2 cores", at_least, 10'000, per_second<swarm_seed>},
     {"tracing", "% more time", at_most, 5, cost_of_tracing},
     {"false-alarms", "in this sample", at_most, 0, false_alarms},
-    {"leaks", "detectors", at_most, 0, leak_count},
     {"exhibits-missed", "in 60 s each", at_most, 0, missed_exhibits},
     {"shrink-faults", "faults", at_most, 5, shrunk_faults},
     {"shrink-time", "ms", at_most, 20'000, shrinking_time},

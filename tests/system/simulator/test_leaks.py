@@ -74,7 +74,7 @@ def check(programs, glasslog, other_build, tmp_path):
         leaky("sim", "run", scenario, "--trace", trace, code=None)
         event = re.search(r'leaked \d+"\s+#(\d+)', glasslog("sim", "trace", "show", trace).stdout)
         done = leaky("sim", "run", scenario, "--check-determinism", "--against", other_build, "--json", code=None)
-        results = {one["detector"]: one for one in map(json.loads, done.stdout.splitlines())}
+        results = {one["detector"]: one for one in map(json.loads, done.stdout.splitlines()) if "detector" in one}
         return done.returncode, results, int(event[1])
     return run
 
@@ -89,6 +89,10 @@ def test_glasslog_has_no_leak(glasslog, tmp_path):
     (tmp_path / "broad.scenario").write_text(BROAD_SCENARIO)
 
     glasslog("sim", "run", tmp_path / "broad.scenario", "--check-determinism", timeout=500)
+
+
+def test_a_run_that_fails_in_the_same_way_each_time_is_not_a_success(glasslog):
+    assert "only the seed" in glasslog("sim", "run", "twins/znode-election", "--check-determinism", code=1).stdout
 
 
 def test_a_build_that_does_not_run_is_not_a_success(glasslog):
