@@ -71,7 +71,8 @@ private:
         std::set<client::TopicPartition> all;
         for (const client::TopicView& topic : topics)
             all.merge(TRY(chosen_partitions(topic)));
-        const auto offline = TRY(without_leader(session_, admin_, std::move(all)));
+        const auto offline =
+            TRY(without_leader(session_, admin_, std::move(all), flags_.is_kafka_format));
         for (const client::TopicView& topic : topics) {
             auto partitions = TRY(chosen_partitions(topic));
             std::erase_if(partitions, [&](const auto& one) { return offline.contains(one); });

@@ -87,8 +87,7 @@ std::string advice(const std::string& command,
                    const ClientFlags& flags) {
     using protocol::WireError;
     if (error.code == WireError::leader_not_available) {
-        return "restart that node; see the leaders of all partitions with: glasslog topic describe "
-               "NAME";
+        return "start the replicas that are down; see them with: glasslog topic describe --offline";
     }
     if (error.cause == client::Cause::unreachable) return connection_advice(error, flags);
     if (error.code == WireError::sasl_authentication_failed)

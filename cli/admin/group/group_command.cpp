@@ -297,8 +297,13 @@ Expected<PartitionSet, ClientError> GroupCommand::selected(const CommittedOffset
 
 Expected<CommittedOffsets, ClientError> GroupCommand::targets(const PartitionSet& partitions,
                                                               const CommittedOffsets& offsets) {
-    const PartitionSet offline = TRY(without_leader(session_, admin_, partitions));
-    if (!offline.empty()) return Unexpected{no_leader_error(offline)};
+    const PartitionSet offline =
+        TRY(without_leader(session_, admin_, partitions, flags_.is_kafka_format));
+    if (!offline.empty()) {
+        ClientError error = no_leader_error(offline);
+        error.detail += "; nothing was changed, and --topic NAME:0,1 resets only some partitions";
+        return Unexpected{std::move(error)};
+    }
     client::GroupOffsets at_time;
     if (flags_.to_time_ms) at_time = TRY(log_offsets(partitions, *flags_.to_time_ms));
     const auto starts = TRY(log_offsets(partitions, client::earliest_timestamp));

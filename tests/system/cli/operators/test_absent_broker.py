@@ -1,4 +1,6 @@
 """Commands in a cluster of which one broker cannot be reached."""
+import time
+
 import pytest
 
 from harness.cluster import Cluster
@@ -20,7 +22,7 @@ def test_a_partition_without_a_leader_hides_no_other(pair, terminal):
     pair.node(2).stop()
 
     listed = terminal(f"kafka-get-offsets --topic '[ab]' --bootstrap-server {pair.node(1).broker}", code=1)
-    refused = client("group reset g --topic a --to-latest", code=1)
+    refused = terminal(f"group reset g --topic a --to-latest -b {pair.node(1).broker}", code=1)
 
     assert listed.startswith("a:0:0\nb:0:0\n")
     assert "LEADER_NOT_AVAILABLE: a-1" in listed
@@ -39,3 +41,15 @@ def test_a_controller_removes_the_setting_that_locks_a_broker_out(pair, terminal
 
     assert "max.connections.per.ip " not in client.soon("max.connections.per.ip.overrides", "config describe --broker 2",
                                                         code=None)
+
+
+def test_a_command_waits_as_long_for_a_leader_as_it_is_told(pair, terminal):
+    client = terminal.at(pair.node(1).broker)
+    client("topic create a --replica-assignment 2")
+    pair.node(2).stop()
+
+    offsets = terminal.start(f"offsets a --request-timeout 120000 -b {pair.node(1).broker}")
+    time.sleep(6)  # This is longer than the default.
+    pair.node(2).launch()
+
+    assert "LATEST" in offsets.ends(0)
