@@ -389,12 +389,14 @@ private:
     // wurstmeister's brokers, which all have ZooKeeper, can share one volume, and name their
     // directories after their hosts. A recreated container has a new host name, and would start
     // empty beside its data.
-    std::string wurstmeister_directory() {
-        if (!has(settings::zookeeper_connect)) return "/kafka/kafka-logs";
-        std::string own = "/kafka/kafka-logs-" + os::host_name();
+    // Returns the directory, and a note for the case that it is chosen.
+    std::pair<std::string, std::string> wurstmeister_directory() const {
+        if (!has(settings::zookeeper_connect)) return {"/kafka/kafka-logs", ""};
+        const std::string own = "/kafka/kafka-logs-" + os::host_name();
         const auto entries = os::list_directory("/kafka");
-        if (!entries || os::path_exists(own)) return own;
-        const auto id = parse_digits<std::int32_t>(text(settings::broker_id));
+        if (!entries || os::path_exists(own)) return {own, ""};
+        const auto id = parse_digits<std::int32_t>(
+            has(settings::broker_id) ? text(settings::broker_id) : text(settings::node_id));
         Words earlier;
         for (const runtime::DirectoryEntry& entry : *entries) {
             if (!entry.name.starts_with("kafka-logs-")) continue;
@@ -404,14 +406,17 @@ private:
             if (meta && (!id || meta->node_id == NodeId(*id)))
                 earlier.push_back("/kafka/" + entry.name);
         }
-        if (id && earlier.size() == 1) return earlier.front();
-        if (earlier.empty()) return own;
+        if (earlier.empty()) return {own, ""};
+        if (id && earlier.size() == 1)
+            return {earlier.front(),
+                    fmt::format("broker {} continues with its data in {}", *id, earlier.front())};
         std::ranges::sort(earlier);
-        plan_.notes.push_back(fmt::format(
-            "this broker starts empty in {}; if its data is in {}, name that in KAFKA_LOG_DIRS",
+        return {
             own,
-            fmt::join(earlier, " or ")));
-        return own;
+            fmt::format(
+                "this broker starts empty in {}; if its data is in {}, name that in KAFKA_LOG_DIRS",
+                own,
+                fmt::join(earlier, " or "))};
     }
 
     // Most images ignore log.dir, so a file can set it and yet keep its data on a usual volume. For
@@ -422,11 +427,12 @@ private:
                 fmt::format("{}/{}", text(settings::log_dir), storage::meta_file_name)))
             drop(settings::log_dir.key, "");
         if (has(settings::log_dirs)) return;
+        const auto [of_wurstmeister, note] = wurstmeister_directory();
         // The image declares the last one as a volume, so a user's own must come before it.
         Words candidates{"/bitnami/kafka/data",
                          "/tmp/kafka-logs",
                          "/tmp/kraft-combined-logs",
-                         wurstmeister_directory(),
+                         of_wurstmeister,
                          "/var/lib/kafka/data"};
         if (has(settings::log_dir)) {
             candidates.insert(candidates.begin(), text(settings::log_dir));
@@ -434,6 +440,7 @@ private:
         }
         const std::string chosen =
             directory_on_volume(candidates, std::string(storage::meta_file_name));
+        if (chosen == of_wurstmeister && !note.empty()) plan_.notes.push_back(note);
         if (chosen == text(settings::log_dir)) return;
         drop(settings::log_dir.key, ", because the data goes to the volume of " + chosen);
         set_default(settings::log_dirs, chosen);

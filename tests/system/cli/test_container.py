@@ -240,6 +240,8 @@ def test_a_recreated_container_finds_the_directory_of_its_broker(terminal, with_
 
     assert "log.dirs=/kafka/kafka-logs-host2\n" in with_volumes(f"{connect} KAFKA_BROKER_ID=2", "/kafka")
     assert "kafka-logs-host" not in with_volumes(f"{connect} KAFKA_BROKER_ID=3", "/kafka")
+    assert "continues with its data in /kafka/kafka-logs-host1" in with_volumes(f"{connect} KAFKA_NODE_ID=1", "/kafka")
+    assert "kafka-logs" not in with_volumes(connect, "/kafka", "/bitnami/kafka")
     assert "if its data is in /kafka/kafka-logs-host1 or" in with_volumes(connect, "/kafka")
 
 
