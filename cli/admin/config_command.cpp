@@ -192,47 +192,62 @@ public:
         for (const std::string& key : flags_.unset_keys) {
             if (changes[key]) return complain(command_, key + " cannot be both set and unset");
         }
-        if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
-        if (!is_quota()) warn_of_ignored(command_, resource_type(), *values);
-        if (flags_.is_kafka_format) return ExitCode::done;
-        for (const auto& [key, value] : changes)
-            fmt::print("{} {}\n", value ? "set" : "unset", key);
-        return ExitCode::done;
+        return change(changes);
     }
 
-    // Brokers accept the removal of any key, so a mistyped name shows only in what was set before.
     ExitCode unset() {
         SettingChanges changes;
         for (const std::string& key : flags_.settings)
             changes.try_emplace(key);
-        // Only brokers describe settings.
-        if (!flags_.controllers.empty()) return apply(changes);
-        const auto before = read_settings();
-        if (!before) return fail_to_change(before.error());
+        return change(changes);
+    }
+
+private:
+    // Brokers accept the removal of any key, so a mistyped name shows only in what was set before.
+    // A controller does not describe settings.
+    ExitCode change(const SettingChanges& changes) {
+        std::map<std::string, std::string> values;
+        for (const auto& [key, value] : changes) {
+            if (value) values.emplace(key, *value);
+        }
+        std::optional<ShownSettings> before;
+        if (values.size() < changes.size() && flags_.controllers.empty()) {
+            auto read = read_settings();
+            if (!read) return fail_to_change(read.error());
+            before = std::move(*read);
+        }
         ExitCode code = apply(changes);
         if (code != ExitCode::done) return code;
-        std::set<std::string> own;
-        for (const auto& [key, shown] : *before) {
-            if (shown.source == own_source()) own.insert(key);
-        }
+        if (!is_quota()) warn_of_ignored(command_, resource_type(), values);
         for (const auto& [key, value] : changes) {
-            if (own.contains(key)) {
-                if (!flags_.is_kafka_format) fmt::print("unset {}\n", key);
-                continue;
-            }
-            fmt::print(stderr,
-                       "glasslog {}: {} was not set for {}; {}{}\n",
-                       command_,
-                       key,
-                       subject_text(),
-                       own.empty() ? "nothing was set" : "these were: ",
-                       fmt::join(own, ", "));
-            if (!flags_.is_kafka_format) code = ExitCode::failed;
+            const bool has_effect = value || !before || check_was_set(key, *before);
+            if (flags_.is_kafka_format) continue;
+            if (!has_effect) code = ExitCode::failed;
+            if (has_effect)
+                fmt::print("{} {}{}\n",
+                           value ? "set" : "unset",
+                           key,
+                           value || before ? "" : ", if it was set");
         }
         return code;
     }
 
-private:
+    bool check_was_set(const std::string& key, const ShownSettings& before) const {
+        std::set<std::string> own;
+        for (const auto& [name, shown] : before) {
+            if (shown.source == own_source()) own.insert(name);
+        }
+        if (own.contains(key)) return true;
+        fmt::print(stderr,
+                   "glasslog {}: {} was not set for {}; {}{}\n",
+                   command_,
+                   key,
+                   subject_text(),
+                   own.empty() ? "nothing was set" : "these were: ",
+                   fmt::join(own, ", "));
+        return false;
+    }
+
     // Describes every subject of one type.
     Expected<void, ClientError> describe_each() {
         if (flags_.each == "user" || flags_.each == "client") return describe_each_quota();
@@ -435,7 +450,8 @@ private:
         if (is_out_of_reach && flags_.broker && flags_.controllers.empty()) {
             fmt::print(stderr,
                        "  in KRaft, --bootstrap-controller HOST:PORT changes the settings of a "
-                       "node that cannot be reached\n");
+                       "node that is "
+                       "out of reach; glasslog quorum describe shows the controllers' addresses\n");
         }
         return code;
     }

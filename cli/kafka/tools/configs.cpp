@@ -162,6 +162,8 @@ Words change_command(const Words& settings, const Words& removed_keys) {
 }  // namespace
 
 Expected<Translation, InputError> describe_entity(Call call) {
+    if (call.has("--bootstrap-controller"))
+        return configs_error("controllers do not describe settings", "--bootstrap-server");
     const std::vector<Entity> entities = TRY(named_entities(call));
     CommandLines lines(call, TRY(by_table(call)));
     lines.add({{"config", "describe"},
@@ -179,6 +181,9 @@ Expected<Translation, InputError> alter_entity(Call call) {
         return configs_error("an entity has no name", "--entity-name NAME, or --entity-default");
     const std::string& type = entities.front().type;
     const std::string& name = *entities.front().name;
+    if (type == "user" && call.has("--bootstrap-controller"))
+        return configs_error("only brokers change the quotas and passwords of users",
+                             "--bootstrap-server");
     const auto is_password = [&](const std::string& entry) {
         return type == "user" && entry.starts_with("SCRAM-");
     };

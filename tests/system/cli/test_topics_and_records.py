@@ -35,6 +35,14 @@ def stop_cleanly(node):
 
 
 @pytest.mark.quick
+def test_a_mistyped_key_is_not_reported_as_unset(client):
+    said = client("config set --topic orders segment.ms=1000 --unset retension.ms", code=1)
+
+    assert "retension.ms was not set for topic orders; these were: retention.ms" in said
+    assert "unset retension.ms" not in said
+
+
+@pytest.mark.quick
 def test_a_pattern_has_the_syntax_of_java_and_commas(client):
     for name in ("log1", "log11", "log111"):
         client(f"topic create {name} --partitions 1")
