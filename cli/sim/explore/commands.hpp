@@ -13,6 +13,8 @@
 
 namespace glasslog::cli {
 
+inline constexpr std::size_t trace_bytes_max = std::size_t{4} << 30;
+
 // Adds all the commands that are declared below.
 void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 

@@ -2,9 +2,12 @@
 
 #include "cli/common/frame_json.hpp"
 #include "cli/sim/explore/commands.hpp"
+#include "cli/sim/scenario_file.hpp"
 #include "core/base/text/json.hpp"
 #include "core/protocol/frame.hpp"
+#include "core/trace/file/reader.hpp"
 #include "sim/run/sent_message.hpp"
+#include "sim/search/tape.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -94,8 +97,18 @@ void print_message(const sim::SentMessage& message,
     if (shown.size() < size) fmt::print("and {} more bytes\n", size - shown.size());
 }
 
+// Only the header of a trace is needed, which has its scenario and seed.
+Expected<sim::Scenario, InputError> run_with_message(const MessageFlags& flags) {
+    const auto bytes = os::read_file(flags.file, trace_bytes_max);
+    const auto events = sim::trace_in(bytes ? bytes->view() : ByteView());
+    const auto file = trace::read_trace(events ? *events : ByteView());
+    if (!file) return read_run(flags.file, "", flags.seed, flags.extensions);
+    if (flags.seed) return Unexpected{InputError{"--seed", "a trace has its own seed", {}, {}}};
+    return recorded_run(file->header, flags.file, flags.extensions);
+}
+
 ExitCode show_message(const MessageFlags& flags) {
-    const auto scenario = read_run(flags.file, "", flags.seed, flags.extensions);
+    const auto scenario = run_with_message(flags);
     if (!scenario) return complain("sim trace message", scenario.error());
     const std::uint64_t seed = scenario->seed;
     const auto message = sim::find_sent_message(*scenario, seed, trace::EventId{flags.event});
@@ -122,16 +135,19 @@ void add_message_command(CLI::App& trace, Action& action, const sim::Extensions&
     auto flags = std::make_shared<MessageFlags>(MessageFlags{.extensions = extensions});
     CLI::App* command =
         trace.add_subcommand("message", "Run a scenario again, and print one of its messages");
-    command->add_option("scenario", flags->file, "Scenario file")->required();
     command
-        ->add_option("event", flags->event, "Id of a message_sent event in the trace of this seed")
+        ->add_option("file",
+                     flags->file,
+                     "A trace that this version has written, a scenario, or the name of a lesson")
+        ->required();
+    command->add_option("event", flags->event, "Id of a message_sent event, without its #")
         ->required();
     command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
     command->add_flag("--json", flags->is_json, "Print a JSON object");
     command->footer(
         "Examples:\n"
         "  glasslog sim trace show my.trace --kind message_sent\n"
-        "  glasslog sim trace message my.scenario --seed 7 1234");
+        "  glasslog sim trace message my.trace 1234");
     command->callback([flags, &action] { action = [flags] { return show_message(*flags); }; });
 }
 

@@ -50,8 +50,6 @@ struct TraceFlags {
     sim::Extensions extensions;
 };
 
-constexpr std::size_t trace_bytes_max = std::size_t{4} << 30;
-
 Expected<trace::TraceFile, InputError> open_trace(const std::string& path) {
     const auto bytes = os::read_file(path, trace_bytes_max);
     if (!bytes) return Unexpected{unreadable(bytes.error(), "a trace file")};

@@ -130,6 +130,11 @@ private:
     Incident incident_;  // describes the present event
     NodeId node_ = no_node;
     bool is_acknowledged_ = false;
+
+    // After a loss, another record takes the subject's offset. Their leader epochs tell them apart.
+    LeaderEpoch epoch_of_record_ = no_leader_epoch;
+    std::map<NodeId, LeaderEpoch> epochs_at_offset_;
+
     std::set<NodeId> started_;
     std::set<NodeId> admins_;  // they stop when they are done
     std::set<NodeId> exited_;  // guests, whose nodes stop next
@@ -245,7 +250,12 @@ void Chronicle::see_group(const AnyKind& kind) {
 void Chronicle::see_log(const PartitionName& partition, const AnyKind& kind) {
     Offset& end = log_ends_[{partition, node_}];
     kind.match(
-        [&](const kinds::BatchAppended& k) { end = k.last + 1; },
+        [&](const kinds::BatchAppended& k) {
+            end = k.last + 1;
+            if (!subject_.offset || *subject_.offset < k.base || *subject_.offset > k.last) return;
+            epochs_at_offset_[node_] = k.leader_epoch;
+            if (!is_acknowledged_) epoch_of_record_ = k.leader_epoch;
+        },
         [&](const kinds::ProduceAcked& k) {
             const std::optional<Offset> offset = subject_.offset;
             if (!offset || *offset < k.base || *offset >= k.base + k.count) return;
@@ -288,7 +298,9 @@ void Chronicle::see_log(const PartitionName& partition, const AnyKind& kind) {
 void Chronicle::see_log_end(const PartitionName& partition, Offset end, std::string_view reason) {
     const Offset before = std::exchange(log_ends_[{partition, node_}], end);
     if (end >= before) return;
-    const bool is_loss = subject_.offset && *subject_.offset >= end && *subject_.offset < before;
+    const bool is_loss =
+        subject_.offset && *subject_.offset >= end && *subject_.offset < before &&
+        epochs_at_offset_.try_emplace(node_, epoch_of_record_).first->second == epoch_of_record_;
     const std::string offsets = before - 1 == end
                                     ? fmt::format("offset {}", end)
                                     : fmt::format("offsets {} to {}", end, before - 1);

@@ -89,3 +89,21 @@ def test_scenarios_survive_printing_and_have_colours(terminal, tmp_path):
         (tmp_path / "printed.scenario").write_text(text)
         assert terminal.stdout("sim run --print printed.scenario") == text, path
         assert all(keyword.match(line) for line in text.splitlines() if line), path
+
+
+@pytest.mark.quick
+def test_a_loss_is_not_blamed_on_a_later_crash_that_cuts_the_same_offsets(terminal):
+    terminal("sim run acks --trace acks.trace")
+
+    explanation = terminal("sim trace why acks.trace")
+
+    assert "b1 crashed" in explanation
+    assert "b2 crashed" not in explanation
+
+
+@pytest.mark.quick
+def test_a_message_is_found_by_its_trace(terminal):
+    terminal("sim run what-is-a-log --seed 99 --trace run.trace")
+    event = re.search(r"api_key=0 [^#]*#(\d+)", terminal("sim trace show run.trace --kind message_sent"))[1]
+
+    assert terminal("sim trace message run.trace", event) == terminal("sim trace message what-is-a-log --seed 99", event)
