@@ -37,12 +37,11 @@ Expected<std::vector<client::TopicView>, client::ClientError> matching_topics(Se
     return topics;
 }
 
-void add_regex_flag(options::App& command, bool& is_regex) {
+void add_regex_flag(options::App& command, bool& is_regex, const std::string& more) {
     command.add_flag(
         "--regex",
         is_regex,
-        "Take all topics whose whole name matches the given expression; a comma means or. "
-        "To alter or delete, a valid name such as a.b means only itself");
+        "Take all topics whose whole name matches the given expression; a comma means or" + more);
 }
 
 }  // namespace glasslog::cli

@@ -16,7 +16,7 @@ Expected<std::vector<client::TopicView>, client::ClientError> matching_topics(Se
                                                                               client::Admin& admin,
                                                                               std::string pattern);
 
-// Adds --regex.
-void add_regex_flag(options::App& command, bool& is_regex);
+// Adds --regex. `more` is appended to its help.
+void add_regex_flag(options::App& command, bool& is_regex, const std::string& more = {});
 
 }  // namespace glasslog::cli

@@ -341,7 +341,7 @@ void add_model_command(CLI::App& parent, Action& action, const ModelHelp& help) 
 void add_direct_command(CLI::App& sim, Action& action) {
     CLI::App* const command =
         sim.add_subcommand("direct",
-                           "Run state machines alone, and check their properties after every step");
+                           "Check the state machines alone, or plot how long elections take");
     command->require_subcommand(1);
     add_model_command<sim::kraft::Model>(
         *command,

@@ -125,6 +125,8 @@ ExitCode create(const TopicFlags& flags) {
     });
 }
 
+constexpr const char* name_is_no_pattern = ", and a valid name such as a.b means only itself";
+
 // The name of the flags, or with --regex those that match. Unlike with Kafka's tool, a valid name
 // is never an expression: deleting "a.b" must not delete "a-b".
 Expected<std::vector<std::string>, client::ClientError> chosen_topics(const TopicFlags& flags,
@@ -238,7 +240,7 @@ void add_alter(CLI::App& topic, const std::shared_ptr<TopicFlags>& flags, Action
         ->required()
         ->check(CLI::Range(1, 100'000));
     command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
-    add_regex_flag(*command, flags->is_regex);
+    add_regex_flag(*command, flags->is_regex, name_is_no_pattern);
     add_common_flags(*command, *flags);
     command->footer(
         "Records stay where they are, and partitions cannot be removed. To change settings, use\n"
@@ -316,7 +318,7 @@ void add_topic_command(CLI::App& app, Action& action) {
 
     command = topic->add_subcommand("delete", "Delete a topic and its records");
     add_topic_name(*command, *flags);
-    add_regex_flag(*command, flags->is_regex);
+    add_regex_flag(*command, flags->is_regex, name_is_no_pattern);
     command->add_flag("--if-exists", flags->is_tolerant, "Succeed if the topic does not exist");
     add_common_flags(*command, *flags);
     command->footer("Examples:\n  glasslog topic delete orders");

@@ -102,8 +102,10 @@ Grade Grader::grade(std::string_view content) {
     Grade invalid{.exercise = exercise->name,
                   .change = excerpt_of(fmt::format("{}", fmt::join(answer.changes, " + ")))};
     if (answer.changes.size() != 1) {
-        invalid.reason =
-            fmt::format("the answer has {} changes, not exactly one", answer.changes.size());
+        invalid.reason = fmt::format(
+            "the answer has {} changes, not exactly one; only a line that begins with "
+            "`change` counts, not an edit of another line",
+            answer.changes.size());
         return invalid;
     }
     for (const sim::Change& offer : exercise->scenario.offers) {

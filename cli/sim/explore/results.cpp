@@ -253,6 +253,7 @@ std::string Summary::text_of(const Finding& finding) {
         return text + fmt::format("  run it: {} sim run {}\n", program_name(), finding.file);
     if (first.is_generated())
         return text + fmt::format("  repeat it: {} sim {}\n", program_name(), arguments_of(first));
+    text += fmt::format("  repeat it: {} sim run {}\n", program_name(), arguments_of(first));
     return text +
            fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
 }
