@@ -248,7 +248,8 @@ def test_added_and_deleted_settings_are_one_change(tool):
 @pytest.mark.parametrize(("line", "reason"), [
     ("kafka-topics.sh --create --topc t", "did you mean --topic?"),
     ("kafka-configs --describe --broker 1 --bootstrap-controller h:1", "expected --bootstrap-server"),
-    ("kafka-configs --alter --user u --add-config SCRAM-SHA-256=[password=x] --bootstrap-controller h:1", "only brokers"),
+    ("kafka-configs --alter --user u --add-config SCRAM-SHA-256=[password=x] --bootstrap-controller h:1",
+     "only brokers"),
     ("kafka-acls.sh --list", "use: glasslog acl"),
     ("kafka-topics --alter --topic t --config a=b --partitions 2", "no --partitions"),
     ("kafka-consumer-groups --reset-offsets --group g --all-topics --shift-by '' --execute", "not a valid number"),

@@ -106,4 +106,6 @@ def test_a_message_is_found_by_its_trace(terminal):
     terminal("sim run what-is-a-log --seed 99 --trace run.trace")
     event = re.search(r"api_key=0 [^#]*#(\d+)", terminal("sim trace show run.trace --kind message_sent"))[1]
 
-    assert terminal("sim trace message run.trace", event) == terminal("sim trace message what-is-a-log --seed 99", event)
+    by_trace = terminal("sim trace message run.trace", event)
+
+    assert by_trace == terminal("sim trace message what-is-a-log --seed 99", event)

@@ -39,8 +39,8 @@ def test_a_controller_removes_the_setting_that_locks_a_broker_out(pair, terminal
     terminal(f"kafka-configs --alter --broker 2 --delete-config max.connections.per.ip "
              f"--bootstrap-controller {pair.node(1).controller}")
 
-    assert "max.connections.per.ip " not in client.soon("max.connections.per.ip.overrides", "config describe --broker 2",
-                                                        code=None)
+    settings = client.soon("max.connections.per.ip.overrides", "config describe --broker 2", code=None)
+    assert "max.connections.per.ip " not in settings
 
 
 def test_a_command_waits_as_long_for_a_leader_as_it_is_told(pair, terminal):
