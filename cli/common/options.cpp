@@ -46,6 +46,16 @@ template <typename T>
 constexpr bool holds_text =
     std::is_constructible_v<T, std::string> || std::is_same_v<T, std::vector<std::string>>;
 
+// "TOPIC,--topic" for "topic,--topic". Errors then name an argument as the help does. Since version
+// 2.4, CLI11 also refuses an argument "group" beside an option "--group", and no command would run.
+std::string with_capital_argument(std::string names) {
+    if (names.starts_with('-')) return names;
+    std::transform(names.begin(), std::ranges::find(names, ','), names.begin(), [](char c) {
+        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    });
+    return names;
+}
+
 // --- help ---------------------------------------------------------------------------------------
 
 // "  left      text", the text wrapped and indented; on a line below when `left` is long.
@@ -76,13 +86,6 @@ std::string entry(const std::string& left, std::string_view text) {
     return out + "\n";
 }
 
-std::string upper(std::string text) {
-    std::ranges::transform(text, text.begin(), [](char c) {
-        return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    });
-    return text;
-}
-
 std::string about_with_default(const ::CLI::Option& option) {
     if (option.get_default_str().empty()) return option.get_description();
     return fmt::format("{} (default: {})", option.get_description(), option.get_default_str());
@@ -100,7 +103,7 @@ manual::Option described_option(const ::CLI::Option& option) {
                              .about = about_with_default(option),
                              .choices = choices_of(option)};
     if (option.get_positional()) {
-        const std::string name = upper(option.get_name(true, false));
+        const std::string name = option.get_name(true, false);
         described.value = option.get_required() ? name : "[" + name + "]";
         if (option.get_items_expected_max() > 1) described.value += "...";
         return described;
@@ -149,7 +152,7 @@ public:
     }
 
     std::string make_option_name(const ::CLI::Option* option, bool is_positional) const override {
-        if (is_positional) return upper(option->get_name(true, false));
+        if (is_positional) return option->get_name(true, false);
         return ::CLI::detail::find_and_replace(option->get_name(false, true), ",", ", ");
     }
 
@@ -239,14 +242,14 @@ std::string unknown_word(const ::CLI::App* root, const ::CLI::Error& error) {
                        meant.empty() ? "" : fmt::format("; did you mean {}?", meant));
 }
 
-// "TOPIC is required" for an argument, which CLI11 calls "--topic" or "topic".
+// "TOPIC is required" for an argument, which CLI11 may call "--topic".
 std::string missing_argument(const ::CLI::App* root, const ::CLI::Error& error) {
     const std::string text = error.what();
     const std::size_t end = text.find(" is required");
     if (end == std::string::npos) return {};
     const ::CLI::Option* option = chosen_command(root)->get_option_no_throw(text.substr(0, end));
     if (option == nullptr || !option->get_positional()) return {};
-    return upper(option->get_name(true, false)) + " is required";
+    return option->get_name(true, false) + " is required";
 }
 
 // CLI11's message, with its less common phrases replaced.
@@ -354,7 +357,8 @@ App* App::add_option_group(const std::string& name) {
 template <typename T>
 Option* App::add_option(const std::string& names, T& value, const std::string& about) {
     const std::size_t space = std::min(names.find(' '), names.size());
-    ::CLI::Option* added = real_->add_option(names.substr(0, space), value, about);
+    ::CLI::Option* added =
+        real_->add_option(with_capital_argument(names.substr(0, space)), value, about);
     if (!holds_text<T>) added->transform(::CLI::Validator(make_decimal, ""));
     if (space < names.size()) added->option_text(names.substr(space + 1));
     return options_.emplace_back(std::make_unique<Option>(added)).get();
@@ -379,7 +383,9 @@ Option* App::add_text(const std::string& names,
                       const std::string& about) {
     const std::size_t space = std::min(names.find(' '), names.size());
     ::CLI::Option* added =
-        real_->add_option_function<std::string>(names.substr(0, space), use, about);
+        real_->add_option_function<std::string>(with_capital_argument(names.substr(0, space)),
+                                                use,
+                                                about);
     if (space < names.size()) added->option_text(names.substr(space + 1));
     return options_.emplace_back(std::make_unique<Option>(added)).get();
 }
