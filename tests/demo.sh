@@ -48,7 +48,7 @@ search() {
     say "1/4 the simulator tests the broker's replication, and finds a mistake that we plant in it: 5 s"
     local report failure mistake=hw-truncation-loss
     note "Brokers crash, lose power and miss messages at random, while clients write."
-    report=$("$ours" sim direct partitions --seeds 1..100) || die "a property is violated: $report"
+    report=$("$ours" sim direct partitions --seeds 1..100) || die "the search failed: $report"
     good "${report%%$'\n'*}"
     note "Now a restarted replica cuts its log at its high watermark, as in Kafka 0.10."
     report=$("$ours" sim direct partitions --seeds 1..100 --mistake $mistake --json) && die "the mistake was not found"
