@@ -90,6 +90,7 @@ nav:
           - reference/metrics.md
           - reference/access-rights.md
           - reference/compatibility.md
+          - reference/stability.md
           - reference/limitations.md
           - reference/fixes.md
       - Simulator:
