@@ -32,7 +32,10 @@ public:
         end_ = event.time;
         trace::decode(event).match(
             [&](const kinds::NodeStarted& e) { see_start(event, e.role); },
-            [&](const kinds::NodeCrashed&) { see_end(event.node, kind_of(Crash{}), event.time); },
+            [&](const kinds::NodeCrashed& e) {
+                const bool is_power = e.how == trace::CrashSort::power;
+                see_end(event.node, is_power ? kind_of(PowerLoss{}) : kind_of(Crash{}), event.time);
+            },
             [&](const kinds::NodeStopped&) {
                 see_end(event.node, kind_of(FaultOperation::stop), event.time);
             },

@@ -1,5 +1,5 @@
 """`glasslog sim trace why`, and what glasslog writes for other programs: the exports of a trace,
-scenarios as JSON, and the grammar for editors."""
+and the grammar for editors."""
 import collections
 import json
 import re
@@ -109,3 +109,14 @@ def test_a_message_is_found_by_its_trace(terminal):
     by_trace = terminal("sim trace message run.trace", event)
 
     assert by_trace == terminal("sim trace message what-is-a-log --seed 99", event)
+
+
+@pytest.mark.quick
+def test_an_imported_power_loss_does_not_become_a_crash(terminal):
+    terminal("sim run power-loss --trace run.trace")
+
+    draft = terminal.stdout("sim trace import run.trace")
+
+    assert re.findall(r"^at \S+ (crash|power-loss) b1$", draft, re.M) == ["crash", "power-loss"]
+    (terminal.folder / "draft.scenario").write_text(draft)
+    terminal("sim run draft.scenario --print")
