@@ -61,16 +61,6 @@ std::string transaction_advice(const client::ClientError& error) {
 
 std::string connection_advice(const client::ClientError& error, const ClientFlags& flags) {
     const auto config = cluster_config(flags);
-    if (config && !config->dialing.tls && error.symptom == rpc::Symptom::tls)
-        return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
-               "docs/how-to/secure.md";
-    if (error.symptom == rpc::Symptom::tls)
-        return "compare the settings of --command-config with those of the listener; see "
-               "docs/how-to/secure.md";
-    const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
-    if (!is_secure && error.symptom == rpc::Symptom::closed_by_peer)
-        return "the broker may have stopped; or its listener needs TLS or SASL: see "
-               "docs/how-to/secure.md";
     if (!config || std::ranges::count(config->bootstrap, error.peer) == 0)
         return "restart that node if it is down, or correct its advertised.listeners";
     if (config->bootstrap.size() > 1)
@@ -86,15 +76,11 @@ std::string advice(const std::string& command,
                    const client::ClientError& error,
                    const ClientFlags& flags) {
     using protocol::WireError;
+    if (std::string hint = security_advice(error, flags); !hint.empty()) return hint;
     if (error.code == WireError::leader_not_available) {
         return "start the replicas that are down; see them with: glasslog topic describe --offline";
     }
     if (error.cause == client::Cause::unreachable) return connection_advice(error, flags);
-    if (error.code == WireError::sasl_authentication_failed)
-        return "check the mechanism, the user and the password in the file of --command-config";
-    if (protocol::name(error.code).ends_with("AUTHORIZATION_FAILED"))
-        return "the broker logs the missing right; a user in super.users can grant it with: "
-               "glasslog acl add";
     if (error.code == WireError::throttling_quota_exceeded)
         return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
@@ -251,6 +237,27 @@ void ThrottleNotice::check(std::string_view command, const client::Cluster& clus
         is_printed_ = true;
         return;
     }
+}
+
+std::string security_advice(const client::ClientError& error, const ClientFlags& flags) {
+    if (error.code == protocol::WireError::sasl_authentication_failed)
+        return "check the mechanism, the user and the password in the file of --command-config";
+    if (protocol::name(error.code).ends_with("AUTHORIZATION_FAILED"))
+        return "the broker logs the missing right; a user in super.users can grant it with: "
+               "glasslog acl add";
+    if (error.cause != client::Cause::unreachable) return {};
+    const auto config = cluster_config(flags);
+    if (config && !config->dialing.tls && error.symptom == rpc::Symptom::tls)
+        return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
+               "docs/how-to/secure.md";
+    if (error.symptom == rpc::Symptom::tls)
+        return "compare the settings of --command-config with those of the listener; see "
+               "docs/how-to/secure.md";
+    const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
+    if (!is_secure && error.symptom == rpc::Symptom::closed_by_peer)
+        return "the broker may have stopped; or its listener needs TLS or SASL: see "
+               "docs/how-to/secure.md";
+    return {};
 }
 
 ExitCode fail(const std::string& command,

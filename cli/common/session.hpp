@@ -86,6 +86,9 @@ private:
     bool is_printed_ = false;
 };
 
+// Returns what to do about an error of TLS, a login or a right; empty for any other error.
+std::string security_advice(const client::ClientError& error, const ClientFlags& flags);
+
 // Prints to standard error what failed, why, and what to do.
 ExitCode fail(const std::string& command,
               const client::ClientError& error,

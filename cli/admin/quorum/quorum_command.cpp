@@ -60,7 +60,7 @@ struct Asked {
     QuorumCommand command = QuorumCommand::describe;
     bool is_change = false;
     bool is_by_brokers = true;
-    std::string endpoints;
+    ClientFlags client;  // Its `bootstrap` has the brokers or the controllers.
 };
 
 // Returns advice for a timeout of this client, or of the leader (REQUEST_TIMED_OUT).
@@ -102,11 +102,12 @@ std::string advice_on_invalid(const Asked& asked) {
 
 std::string advice(const client::ClientError& error, const Asked& asked) {
     using protocol::WireError;
+    if (std::string hint = security_advice(error, asked.client); !hint.empty()) return hint;
     if (error.cause == client::Cause::unreachable) {
         return fmt::format(
             "is a node running at {}? for a cluster of `glasslog up`, check with: "
             "glasslog up --status --data DIR",
-            asked.endpoints);
+            asked.client.bootstrap);
     }
     if (error.code == WireError::not_leader_or_follower || error.code == WireError::not_controller)
         return "the quorum has no leader: is a majority of the voters running?";
@@ -156,9 +157,7 @@ ExitCode with_quorum(QuorumCommand command, const QuorumFlags& flags, Work work)
         session.runtime(),
         session.config(),
         is_by_brokers ? client::BootstrapKind::brokers : client::BootstrapKind::controllers);
-    Asked asked{.command = command,
-                .is_by_brokers = is_by_brokers,
-                .endpoints = client_flags.bootstrap};
+    Asked asked{.command = command, .is_by_brokers = is_by_brokers, .client = client_flags};
     const Expected<void, client::ClientError> done = work(session, admin, asked);
     return done ? ExitCode::done : refuse(done.error(), asked);
 }

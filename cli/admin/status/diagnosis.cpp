@@ -107,12 +107,29 @@ constexpr TroubleText trouble_texts[]{
      false,
      "FailedLogins",
      "logins have failed in the last five minutes ({1} since the start)",
-     "the broker's log names the user and the address"},
+     "the broker's log has the address of the client"},
     {TroubleKind::denied_requests,
      false,
      "DeniedRequests",
      "ACLs have denied {0} in the last five minutes",
      "the broker's log names the user and the missing right"}};
+
+// A voter is a node id with a directory id (KIP-853), so a node with a new disk only observes.
+StatusFinding diagnose_lagging_voter(const client::QuorumView& quorum, NodeId id) {
+    const client::QuorumReplica* const observer = quorum.find_observer(id);
+    if (observer != nullptr && observer->directory_id != quorum.find_voter(id)->directory_id) {
+        return {true,
+                "NodeDown",
+                fmt::format("controller {} has a new directory, which does not vote", id),
+                fmt::format("if the old one is lost, run glasslog quorum remove {}, and then "
+                            "glasslog quorum add --config FILE",
+                            id)};
+    }
+    return {true,
+            "NodeDown",
+            fmt::format("controller {} is down or behind", id),
+            "read its log, and see glasslog quorum describe"};
+}
 
 void diagnose_nodes(const Inspection& now, StatusFindings& found) {
     if (now.controller_error)
@@ -142,11 +159,7 @@ void diagnose_nodes(const Inspection& now, StatusFindings& found) {
         }
     }
     for (const NodeId id : now.lagging_voters()) {
-        if (!missing.contains(id))
-            found.push_back({true,
-                             "NodeDown",
-                             fmt::format("controller {} is down or behind", id),
-                             "read its log, and see glasslog quorum describe"});
+        if (!missing.contains(id)) found.push_back(diagnose_lagging_voter(*now.quorum, id));
     }
 }
 

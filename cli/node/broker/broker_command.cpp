@@ -149,7 +149,9 @@ void offer(const broker::Config& config, const broker::Started& started, os::Tra
     if (!opened)
         print_line(config,
                    trace::LogLevel::warning,
-                   fmt::format("cannot be watched: {}", opened.error().text()));
+                   fmt::format("clients are not affected, but the window will lack the events of "
+                               "this node: {}",
+                               opened.error().text()));
 }
 
 // Partitions that are created at the same time have up to three open files each, which cannot be

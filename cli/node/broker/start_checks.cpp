@@ -91,7 +91,8 @@ Expected<void, InputError> check_unformatted(const broker::Config& config,
         TRY(check_foreign_files(config.log_directory));
         return wrong_directory(config,
                                "the directory is not formatted; correct log.dirs, or for a new "
-                               "node run glasslog storage format --config FILE --cluster-id ID");
+                               "node run glasslog storage format --config FILE --cluster-id ID, "
+                               "and add -N if it replaces a controller that has lost its disk");
     }
     if (has_entry(entries, metadata_partition_name)) {
         return wrong_directory(config,

@@ -147,7 +147,8 @@ Expected<Quorum, InputError> quorum_of(const StorageFlags& flags, const StorageC
         return Unexpected{InputError{flags.config_file,
                                      "the first voters of the quorum are missing",
                                      choice + ", or controller.quorum.voters in the file",
-                                     "--standalone creates a quorum of this node alone"}};
+                                     "to join a running cluster, also after a lost disk, use "
+                                     "--no-initial-controllers; the others begin a new one"}};
     }
     if (config.has_configured_voters) {
         return Unexpected{

@@ -172,8 +172,9 @@ Expected<void, InputError> check_own_listeners(const broker::Config& config,
                                                      bind.name,
                                                      shaken.error()),
                                          {},
-                                         fmt::format("ssl.truststore.location must have the CA of "
-                                                     "its certificate, which must name {}",
+                                         fmt::format("the certificate in ssl.keystore.location "
+                                                     "must name {}, and ssl.truststore.location "
+                                                     "must have its CA",
                                                      advertised.host)}};
         }
     }

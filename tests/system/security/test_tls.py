@@ -173,6 +173,15 @@ def test_a_client_does_not_fall_back_to_plain_text(glasslog, tmp_path):
 
 
 @pytest.mark.quick
+def test_a_command_without_tls_names_the_option_that_it_lacks(cluster, terminal):
+    address = f"127.0.0.1:{free_ports(1)[0]}"
+    launch_traced(new_node(cluster, 1, f"listeners=SSL://{address}\n{OWN_STORES}")).logged("listening on")
+
+    for command in "topic list", "quorum describe":
+        assert "use --command-config FILE" in terminal(f"{command} -b {address} --request-timeout 2000", code=1)
+
+
+@pytest.mark.quick
 def test_without_the_check_of_host_names_a_node_warns_and_still_checks_the_issuer(cluster, glasslog, tmp_path):
     unchecked = (f"listeners=SSL://127.0.0.2:{free_ports(1)[0]}\n{OWN_STORES}ssl.endpoint.identification.algorithm=\n")
 

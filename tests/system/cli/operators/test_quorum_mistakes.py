@@ -1,5 +1,7 @@
 """Mistakes with the disks of a quorum, and what clients report when some of its nodes are away."""
+import os
 import re
+import shutil
 import struct
 
 import pytest
@@ -50,6 +52,20 @@ def test_a_replaced_disk_does_not_start_a_second_cluster(cluster, nodes, voters)
         assert times_of_change(node.data) == before
 
     nodes[2].format("-t", CLUSTER, "-N").start()
+
+
+@pytest.mark.quick
+def test_each_message_leads_to_the_next_step_of_replacing_a_disk(terminal, nodes, voters):
+    start(nodes, voters)
+    nodes[2].stop()
+    shutil.rmtree(nodes[2].data)
+    os.mkdir(nodes[2].data)
+
+    nodes[2].launch().logged("add -N if it replaces a controller")
+    nodes[2].process.wait(SECONDS_MAX)
+    nodes[2].format("-t", CLUSTER, "-N").start()
+
+    terminal.at(nodes[0].broker).soon("glasslog quorum remove 3", "status", code=None)
 
 
 @pytest.mark.quick
