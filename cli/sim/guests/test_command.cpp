@@ -332,7 +332,8 @@ std::string text_of_test(const TestOutcome& outcome) {
                       "  it takes {0}{3}\n"
                       "  repeat it:         glasslog sim run {1}\n"
                       "  see its causes:    glasslog-gui {2}\n"
-                      "  watch its records: glasslog-gui --allow-guests {1}\n",
+                      "  watch its records: glasslog-gui --allow-guests {1}\n"
+                      "  check a fix:       search again, as saved faults can miss a new program\n",
                       outcome.fault_count == 0 ? "no fault" : counted(outcome.fault_count, "fault"),
                       quoted_for_shell(outcome.scenario_path),
                       quoted_for_shell(outcome.trace_path),
