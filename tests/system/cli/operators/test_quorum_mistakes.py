@@ -65,7 +65,7 @@ def test_each_message_leads_to_the_next_step_of_replacing_a_disk(terminal, nodes
     nodes[2].process.wait(SECONDS_MAX)
     nodes[2].format("-t", CLUSTER, "-N").start()
 
-    terminal.at(nodes[0].broker).soon("glasslog quorum remove 3", "status", code=None)
+    terminal.at(nodes[0].address).soon("glasslog quorum remove 3", "status", code=None)
 
 
 @pytest.mark.quick
