@@ -32,10 +32,7 @@ public:
         end_ = event.time;
         trace::decode(event).match(
             [&](const kinds::NodeStarted& e) { see_start(event, e.role); },
-            [&](const kinds::NodeCrashed& e) {
-                const bool is_power = e.how == trace::CrashSort::power;
-                see_end(event.node, is_power ? kind_of(PowerLoss{}) : kind_of(Crash{}), event.time);
-            },
+            [&](const kinds::NodeCrashed& e) { see_crash(event.node, e.how, event.time); },
             [&](const kinds::NodeStopped&) {
                 see_end(event.node, kind_of(FaultOperation::stop), event.time);
             },
@@ -61,9 +58,10 @@ public:
         // A scenario must not name a property that cannot apply.
         const bool has_load =
             std::ranges::any_of(topics_, [](const auto& one) { return one.second.has_load(); });
-        return "# Drafted from a trace, which has no settings and no consumers, and not the "
-               "delay of a slow link.\n"
-               "# Add those that matter. The times are 3 s later than in the trace.\n\n"
+        return "# Drafted from a trace. It lacks settings, consumers, faults of disks and crash "
+               "models, and guesses\n"
+               "# the acks of producers and the delay of a slow link. Correct those that matter.\n"
+               "# The times are 3 s later than in the trace.\n\n"
                "scenario \"What a real cluster went through\"\n" +
                cluster_line() + topic_lines() + "\n" + step_lines() +
                fmt::format("\n{}end      at {}\n",
@@ -125,6 +123,15 @@ private:
         see_end(event.node, kind_of(Crash{}), server.seen_at);
         if (!is_new) steps_.push_back({event.time, &kind_of(Restart{}), event.node});
         server.is_running = true;
+    }
+
+    // A power loss counts on a stopped node, too, because it erases the page cache.
+    void see_crash(NodeId node, const trace::Word<trace::CrashSort>& how, Instant time) {
+        const auto server = servers_.find(node);
+        if (server == servers_.end() || how != trace::CrashSort::power)
+            return see_end(node, kind_of(Crash{}), time);
+        server->second.is_running = false;
+        steps_.push_back({time, &kind_of(PowerLoss{}), node});
     }
 
     void see_end(NodeId node, const FaultKind& kind, Instant time) {

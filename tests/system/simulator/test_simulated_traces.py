@@ -113,10 +113,13 @@ def test_a_message_is_found_by_its_trace(terminal):
 
 @pytest.mark.quick
 def test_an_imported_power_loss_does_not_become_a_crash(terminal):
-    terminal("sim run power-loss --trace run.trace")
+    (terminal.folder / "run.scenario").write_text(
+        'scenario "Power fails twice"\ncluster brokers 1\nat 2s power-loss b1\nat 3s restart b1\n'
+        "at 5s crash b1\nat 6s power-loss b1\nat 7s restart b1\nend at 9s\n")
+    terminal("sim run run.scenario --trace run.trace", code=None)
 
     draft = terminal.stdout("sim trace import run.trace")
 
-    assert re.findall(r"^at \S+ (crash|power-loss) b1$", draft, re.M) == ["crash", "power-loss"]
+    assert re.findall(r"^at \S+ (crash|power-loss) b1$", draft, re.M) == ["power-loss", "crash", "power-loss"]
     (terminal.folder / "draft.scenario").write_text(draft)
     terminal("sim run draft.scenario --print")
