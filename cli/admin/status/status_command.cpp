@@ -206,7 +206,7 @@ ExitCode run_status(const StatusFlags& flags) {
     const auto now = inspect_cluster(session, cluster);
     if (!now) {
         const ExitCode code = fail("status", now.error(), flags.client);
-        if (client::is_retriable(now.error()))
+        if (client::is_retriable(now.error()) && now.error().symptom != rpc::Symptom::tls)
             fmt::print(
                 stderr,
                 "  in case only this broker is down or hangs, name the others with -b too\n");

@@ -177,8 +177,9 @@ def test_a_command_without_tls_names_the_option_that_it_lacks(cluster, terminal)
     address = f"127.0.0.1:{free_ports(1)[0]}"
     launch_traced(new_node(cluster, 1, f"listeners=SSL://{address}\n{OWN_STORES}")).logged("listening on")
 
-    for command in "topic list", "quorum describe":
-        assert "use --command-config FILE" in terminal(f"{command} -b {address} --request-timeout 2000", code=1)
+    for command in "topic list", "quorum describe", "status":
+        said = terminal(f"{command} -b {address} --request-timeout 2000", code=1)
+        assert "use --command-config FILE" in said.splitlines()[-1]
 
 
 @pytest.mark.quick
