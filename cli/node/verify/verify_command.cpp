@@ -127,8 +127,8 @@ void explain_loss(const LossPlan& plan, std::FILE* out) {
     }
     fmt::print(out,
                "Do this only if no other replica has the records; a node repairs itself from one. "
-               "If there\nare other replicas, delete their folders afterwards, so that they copy "
-               "this one.\n");
+               "If there\nare other replicas, this one must have the newest records, because they "
+               "will copy it. See\n\"When a file is damaged\" in docs/how-to/manage-disks.md.\n");
 }
 
 bool has_confirmed_loss(std::FILE* out) {
