@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include <csignal>
+#include <sched.h>
 
 namespace glasslog::os {
 namespace {
@@ -116,7 +117,7 @@ TEST_F(ProcessTest, AChildDiesWithAParentThatEndedRightAfterTheFork) {
         const pid_t parent = ::getpid();
         if (::fork() != 0) return 0;
         while (::getppid() == parent)
-            ::usleep(1'000);
+            ::sched_yield();
         ignore(write_all(output, as_bytes("orphaned")), "the test sees it");
         die_with_parent(parent);
         ignore(write_all(output, as_bytes(", and alive")), "the test sees it");
