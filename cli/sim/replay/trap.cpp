@@ -1,5 +1,7 @@
 #include "cli/sim/replay/trap.hpp"
 
+#include "core/base/security/sha2.hpp"
+
 #include <fmt/format.h>
 
 #include <array>
@@ -94,6 +96,8 @@ void hide_clocks() {
 bool trap_real_world() {
     std::array<void*, 1> frame{};
     backtrace(frame.data(), frame.size());  // the first call loads a library
+    // OpenSSL reads its configuration file for the first digest. No setting changes a digest.
+    sha2(Sha2::sha256, {});
 
     struct sigaction handler{};
 
