@@ -15,8 +15,6 @@ jobs:
     container:
       # The oldest system on which the archive and the wheel must run.
       image: debian:12
-      # buildah needs to mount.
-      options: --privileged
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4

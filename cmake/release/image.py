@@ -15,6 +15,9 @@ USER = 1000
 HOME = "/home/appuser"
 PROGRAM = "/opt/glasslog/bin/glasslog"
 PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
+CONFIG = [f"user={USER}:0", f"workingdir={HOME}", f"env=PATH={PATH}", "env=KAFKA_HOME=/opt/kafka",
+          "exposedports=9092/tcp", "volume=/var/lib/kafka/data", "volume=/var/lib/zookeeper/data",
+          "cmd=glasslog", "cmd=container"]
 
 # Health checks and start scripts use these. BusyBox has all other usual commands.
 DEBIAN_PROGRAMS = {"bash": "/bin/bash", "sh": "/bin/bash", "busybox": "/bin/busybox", "nc": "/bin/nc.openbsd"}
@@ -134,22 +137,18 @@ def main(build, out):
             for entry in sorted((scratch / "root").iterdir()):
                 layer.add(entry, entry.name, filter=with_owner)
 
-        def buildah(*words):
-            return programs.output("buildah", "--storage-driver", "vfs", "--root", scratch / "storage",
-                                   "--runroot", scratch / "state", *words).strip()
-
-        work = buildah("from", "scratch")
-        buildah("add", "--quiet", work, scratch / "root.tar", "/")
-        buildah("config", "--arch", ARCHITECTURES[build.system.machine], work)
-        buildah("config", "--user", f"{USER}:0", "--workingdir", HOME, "--env", f"PATH={PATH}", "--port", "9092",
-                "--volume", "/var/lib/kafka/data", "--volume", "/var/lib/zookeeper/data",
-                "--env", "KAFKA_HOME=/opt/kafka", "--cmd", '["glasslog", "container"]', work)
+        layout = f"{scratch}/layout:latest"
+        programs.output("umoci", "init", "--layout", scratch / "layout")
+        programs.output("umoci", "new", "--image", layout)
+        programs.output("umoci", "raw", "add-layer", "--image", layout, scratch / "root.tar")
+        programs.output("umoci", "config", "--image", layout, "--architecture", ARCHITECTURES[build.system.machine],
+                        *(f"--config.{setting}" for setting in CONFIG))
         for image, component in (("glasslog", "kafka"), ("glasslog-zookeeper", "zookeeper")):
-            (out / f"{image}-image.tar").unlink(missing_ok=True)
-            buildah("config", "--env", f"COMPONENT={component}", work)
-            buildah("commit", "--quiet", "--format", "docker", work,
-                    f"docker-archive:{out.resolve()}/{image}-image.tar:{image}:latest")
-        buildah("rm", work)
+            archive = out.resolve() / f"{image}-image.tar"
+            archive.unlink(missing_ok=True)
+            programs.output("umoci", "config", "--image", layout, f"--config.env=COMPONENT={component}")
+            programs.output("skopeo", "--insecure-policy", "--tmpdir", scratch, "copy", f"oci:{layout}",
+                            f"docker-archive:{archive}:{image}:latest")
 
 
 if __name__ == "__main__":
