@@ -6,6 +6,7 @@
 #include "cli/node/zookeeper/habits.hpp"
 #include "cli/sim/aborts.hpp"
 #include "core/base/text/nearest_word.hpp"
+#include "core/protocol/software.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +41,8 @@ constexpr const char* main_examples =
     "\n"
     "Exit codes: 0 success, 1 failure or violation, 2 invalid input, 3 nondeterministic run,\n"
     "4 a requested fault had no effect, 70 internal error, 130 interrupted.";
+
+static_assert(std::string_view(GLASSLOG_VERSION).starts_with(glasslog::protocol::software_version));
 
 // Commands of `glasslog sim` in version 0.1 that are options now.
 constexpr std::pair<std::string_view, const char*> former_commands[]{

@@ -2,6 +2,7 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/protocol/messages/api_versions.hpp"
+#include "core/protocol/software.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -196,7 +197,10 @@ void Cluster::check_identities() {
         if (!is_connected(node) || view_.cluster_id().empty()) continue;
         rpc::Client& connection = connection_at(endpoint);
         connection.send<Response>(
-            protocol::ApiVersionsRequest{"glasslog", "0.1", view_.cluster_id(), node},
+            protocol::ApiVersionsRequest{protocol::software_name,
+                                         protocol::software_version,
+                                         view_.cluster_id(),
+                                         node},
             {.timeout = config_.request_timeout, .version_min = protocol::Version(5)},
             [&connection](const Expected<rpc::Answered<Response>, rpc::RpcError>& answer) {
                 if (answer &&

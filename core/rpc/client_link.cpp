@@ -4,6 +4,7 @@
 #include "core/protocol/errors.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
+#include "core/protocol/software.hpp"
 #include "core/rpc/message_tag.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
@@ -120,8 +121,8 @@ void Client::Link::connected(Expected<std::unique_ptr<runtime::Connection>, IoEr
 
 void Client::Link::negotiate(protocol::Version version) {
     protocol::ApiVersionsRequest request;
-    request.client_software_name = "glasslog";
-    request.client_software_version = "0.1";
+    request.client_software_name = protocol::software_name;
+    request.client_software_version = protocol::software_version;
     if (version >= protocol::Version(5)) {
         request.cluster_id = config_.expected.cluster_id;
         request.node_id = config_.expected.node;

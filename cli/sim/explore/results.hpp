@@ -15,7 +15,7 @@
 
 namespace glasslog::cli {
 
-// The version of this program and a checksum of its file: "0.1.0+9f2c41d7".
+// The version of this program and a checksum of its file: "1.0.0+9f2c41d7".
 std::string build_name();
 
 // Returns the name for commands in hints: "glasslog", or that of a program with extensions.

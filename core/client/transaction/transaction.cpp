@@ -6,6 +6,7 @@
 #include "core/protocol/messages/transactions/end_txn.hpp"
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
 #include "core/protocol/messages/transactions/txn_offset_commit.hpp"
+#include "core/protocol/software.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -144,8 +145,8 @@ bool Transaction::needs_epoch() {
 void Transaction::read_transaction_version() {
     using protocol::ApiVersionsRequest;
     const auto attempt = [this](ClientDone<void> done) {
-        link_.send(ApiVersionsRequest{.client_software_name = "glasslog",
-                                      .client_software_version = "0.1"},
+        link_.send(ApiVersionsRequest{.client_software_name = protocol::software_name,
+                                      .client_software_version = protocol::software_version},
                    options(ApiVersionsRequest::versions.last),
                    [this, done = std::move(done)](const Answer<ApiVersionsRequest>& got) mutable {
                        if (!got) return done(Unexpected{got.error()});

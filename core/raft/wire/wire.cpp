@@ -1,5 +1,6 @@
 #include "core/raft/wire/wire.hpp"
 
+#include "core/protocol/software.hpp"
 #include "core/raft/driver/log_batches.hpp"
 #include "core/raft/driver/metadata_log.hpp"
 
@@ -420,8 +421,8 @@ Parsed<UpdateVoterRequest, protocol::UpdateRaftVoterResponse> from_wire(
 
 protocol::ApiVersionsRequest to_wire(const ProbeRequest&, const WireContext&) {
     protocol::ApiVersionsRequest wire;
-    wire.client_software_name = "glasslog";
-    wire.client_software_version = "0.1";
+    wire.client_software_name = protocol::software_name;
+    wire.client_software_version = protocol::software_version;
     return wire;
 }
 

@@ -14,6 +14,7 @@
 #include "core/protocol/messages/tokens/create_delegation_token.hpp"
 #include "core/protocol/messages/tokens/expire_delegation_token.hpp"
 #include "core/protocol/messages/tokens/renew_delegation_token.hpp"
+#include "core/protocol/software.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
@@ -451,7 +452,7 @@ void AdminAttempt::change_voter() {
 }
 
 void AdminAttempt::read_feature() {
-    ask(protocol::ApiVersionsRequest{"glasslog", "0.1"},
+    ask(protocol::ApiVersionsRequest{protocol::software_name, protocol::software_version},
         [this](const protocol::ApiVersionsResponse& response) {
             std::int16_t present = 0;
             for (const auto& feature : response.finalized_features) {
