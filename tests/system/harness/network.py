@@ -43,8 +43,12 @@ class Network:
             pytest.skip(f"no network namespaces here: {problem}")
         return self
 
+    def _outside(self, node):
+        """The end of the node's link that belongs to the bridge."""
+        return f"glv{self.mark:x}n{node}"
+
     def _add(self, node):
-        name, outside = self.namespace(node), f"glv{self.mark:x}n{node}"
+        name, outside = self.namespace(node), self._outside(node)
         self._ip("netns", "add", name)
         self._ip("link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", name)
         self._ip("link", "set", outside, "master", self.bridge)
@@ -58,6 +62,8 @@ class Network:
 
     def close(self):
         for node in range(1, self.count + 1):
+            # The link would go with its namespace, but only later, when the next test may already want its name.
+            self._ip("link", "del", self._outside(node), is_checked=False)
             self._ip("netns", "del", self.namespace(node), is_checked=False)
         self._ip("link", "del", self.bridge, is_checked=False)
 
