@@ -139,6 +139,7 @@ bool Interpreter::see_log(const trace::Event& event, const trace::AnyKind& kind)
         if (log == nullptr || moved->to <= log->high_watermark) return true;
         log->earlier_watermark = std::exchange(log->high_watermark, moved->to);
         log->moved_by = event.cause;
+        log->moved = event.time;
     } else if (const auto* const start = kind.as<kinds::LogStartMoved>()) {
         if (Log* const log = find_log(start->topic, start->partition)) log->start = start->to;
     } else if (const auto* const created = kind.as<kinds::TopicCreated>()) {

@@ -5,6 +5,7 @@
 //
 //   a batch whose cause is a Produce request        came from the client of that connection
 //   a Fetch that a new high watermark has answered  brought the records below it to its client
+//   a Fetch that, unlike the last, has not waited   brought the records that arrived between them
 //   the commit of a member                          covers records that it has read
 //
 // Each node sends its events in blocks, so they are held for a moment and sorted by time.
@@ -103,17 +104,21 @@ private:
         Offset high_watermark{0};
         Offset earlier_watermark{0};  // before the last move, whose cause is `moved_by`
         trace::EventId moved_by;
+        Instant moved;
         std::map<Offset, FetchedRecord> contents;
         std::map<Offset, Awaited> awaited;
         std::map<Reader, Offset> positions;
     };
 
-    // `has_read_backlog` is set once a Fetch was answered at once, since it then had records.
+    // `idle_wait` is how long the last Fetch without records has waited. At `at_end`, the client
+    // had all readable records. That is never() if its last Fetch may have left some behind.
     struct Connection {
         NodeId node = no_node;
         std::string client;
         bool has_read_backlog = false;
-        std::set<std::string> woken_by = {};  // partitions, until the client has a name
+        Duration idle_wait;
+        Instant at_end = Instant::never();
+        std::set<std::string> news_from = {};  // partitions, until the client has a name
     };
 
     // A Produce or a Fetch without a response so far.
@@ -151,6 +156,7 @@ private:
 
     void see_answer(const trace::Event& event, const trace::kinds::RequestAnswered& answer);
     void see_fetch(const trace::Event& event, const Request& request);
+    bool note_news(const trace::Event& answer, const Request& request);
     void introduce_reader(const std::string& name, NodeId broker);
     void see_join(const trace::kinds::MemberJoined& joined);
     void see_assignment(const trace::kinds::MemberAssigned& assigned);

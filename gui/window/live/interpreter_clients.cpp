@@ -20,7 +20,8 @@ constexpr std::size_t tracked_requests_max = 10'000;
 constexpr Duration producer_farewell = Duration::seconds(15);
 constexpr Duration consumer_farewell = Duration::seconds(5);
 
-// A Fetch without records waits longer than this.
+// A Fetch without records waits longer than this. A busy broker can be slower even with records, so
+// an answer is also prompt if it takes only a part of the usual wait of its connection.
 constexpr Duration prompt_answer_max = Duration::milliseconds(10);
 
 }  // namespace
@@ -59,17 +60,35 @@ void Interpreter::see_answer(const trace::Event& event, const kinds::RequestAnsw
         emit(card->second.node, batch);
 }
 
-void Interpreter::see_fetch(const trace::Event& event, const Request& request) {
+// Notes the partitions whose newest records a Fetch has brought. Returns true if it has not waited.
+bool Interpreter::note_news(const trace::Event& answer, const Request& request) {
     Connection& connection = connections_.at(request.connection);
-    const bool is_prompt =
-        event.cause == event.second_cause && event.time - request.time < prompt_answer_max;
-    connection.has_read_backlog = connection.has_read_backlog || is_prompt;
+    const Duration wait = answer.time - request.time;
+    const bool is_prompt = answer.cause == answer.second_cause &&
+                           wait < std::max(prompt_answer_max, connection.idle_wait / 4);
+    bool is_woken = false;
+    std::vector<std::string> grown;
     for (const auto& [name, log] : logs_) {
-        const bool has_woken = event.cause != trace::no_event && log.moved_by == event.cause;
-        if (has_woken && log.leader == event.node) connection.woken_by.insert(name);
+        if (log.leader != answer.node) continue;
+        if (log.moved > connection.at_end) grown.push_back(name);
+        if (answer.cause == trace::no_event || log.moved_by != answer.cause) continue;
+        connection.news_from.insert(name);
+        is_woken = true;
     }
+    // A record that becomes readable between two Fetches wakes neither. The second one gets it at
+    // once, but the trace does not say from which partition.
+    if (is_prompt && grown.size() == 1) connection.news_from.insert(grown.front());
+    if (is_prompt && grown.empty()) connection.has_read_backlog = true;
+    if (!is_prompt && !is_woken) connection.idle_wait = wait;
+    connection.at_end = is_prompt ? Instant::never() : is_woken ? answer.time : request.time;
+    return is_prompt;
+}
+
+void Interpreter::see_fetch(const trace::Event& event, const Request& request) {
+    const bool is_prompt = note_news(event, request);
+    Connection& connection = connections_.at(request.connection);
     if (connection.client.empty()) return;
-    const std::set<std::string> woken_by = std::exchange(connection.woken_by, {});
+    const std::set<std::string> news_from = std::exchange(connection.news_from, {});
     if (!cards_.contains(connection.client)) introduce_reader(connection.client, event.node);
     Cards::value_type* const card = card_for(connection.client, trace::NodeRole::consumer);
     if (card == nullptr) return;
@@ -82,7 +101,7 @@ void Interpreter::see_fetch(const trace::Event& event, const Request& request) {
         // One response may not hold a long backlog, so that is left to the commit.
         const bool is_near = position != log.positions.end() &&
                              log.high_watermark - position->second <= std::int64_t(tiles_max);
-        const bool has_read = woken_by.contains(name) || (is_prompt && is_near && reader == card);
+        const bool has_read = news_from.contains(name) || (is_prompt && is_near && reader == card);
         if (has_read && reader != nullptr) read(log, *reader, log.high_watermark);
     }
 }
