@@ -1,6 +1,7 @@
 #include "gui/model/flights.hpp"
 
 #include "core/protocol/api_list.hpp"
+#include "gui/model/partitions.hpp"
 
 #include <algorithm>
 #include <set>
@@ -29,9 +30,9 @@ bool is_fetch(std::int16_t api_key) {
 // The metadata log grows even in an idle cluster, so internal topics do not count.
 bool is_news_of_log(const trace::Event& event) {
     if (const auto batch = trace::decode<kinds::BatchAppended>(event))
-        return !batch->topic.starts_with("__");
+        return !is_internal_topic(batch->topic);
     const auto moved = trace::decode<kinds::HighWatermarkMoved>(event);
-    return moved && !moved->topic.starts_with("__");
+    return moved && !is_internal_topic(moved->topic);
 }
 
 bool follows_news(const std::vector<trace::Event>& events, std::size_t index) {

@@ -117,7 +117,7 @@ void Inspector::describe_node(NodeId id) {
             add(tr_("transaction coordinator"), name, transaction->event);
     }
     for (const auto& [key, log] : *now_.replicas) {
-        if (key.node != id || key.name.topic.starts_with("__")) continue;
+        if (key.node != id || is_internal_topic(key.name.topic)) continue;
         const std::string role = log->leader == id ? tr_("leader") : tr_("follower");
         std::string text = role + " · " + tr_("end %1", log->log_end);
         if (!log->directory.empty()) text += " · " + log->directory;

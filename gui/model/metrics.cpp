@@ -25,7 +25,7 @@ std::vector<Metric> metrics_of(const trace::Snapshot& now,
     Metric leaderless{tr("without a leader"), 0, true};
     Metric short_of_replicas{tr("under-replicated"), 0, true};
     for (const auto& [name, replicas] : now.replicas_by_partition()) {
-        if (name.topic.starts_with("__")) continue;
+        if (is_internal_topic(name.topic)) continue;
         const std::size_t in_sync = in_sync_replicas(replicas).size();
         committed.value += lag_at(Offset(0), replicas);
         leaderless.value += trace::leader_of(replicas) == nullptr ? 1 : 0;

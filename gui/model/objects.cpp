@@ -1,6 +1,7 @@
 #include "gui/model/objects.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "gui/model/partitions.hpp"
 
 #include <fmt/core.h>
 
@@ -56,14 +57,9 @@ std::optional<std::pair<NodeId, NodeId>> link_in(std::string_view id) {
 }
 
 std::optional<trace::PartitionName> partition_in(std::string_view id) {
-    const std::string_view name = name_in(id);
-    const std::size_t dash = name.rfind('-');
     const std::string_view kind = kind_in(id);
-    if ((kind != "log" && kind != "hw" && kind != "lso") || dash == name.npos) return std::nullopt;
-    const auto index = parse_number<std::int64_t>(name.substr(dash + 1));
-    if (!index) return std::nullopt;
-    return trace::PartitionName{std::string(name.substr(0, dash)),
-                                PartitionIndex(static_cast<std::int32_t>(*index))};
+    const bool has_partition = kind == "log" || kind == "hw" || kind == "lso";
+    return has_partition ? partition_named(name_in(id)) : std::nullopt;
 }
 
 std::optional<trace::EventId> event_in(std::string_view id) {

@@ -1,7 +1,7 @@
 #include "gui/model/partitions.hpp"
 
 #include "core/base/internal_topics.hpp"
-#include "gui/model/objects.hpp"
+#include "core/base/text/parse.hpp"
 #include "gui/model/text/language.hpp"
 
 #include <algorithm>
@@ -9,6 +9,14 @@
 #include <tuple>
 
 namespace glasslog::gui {
+
+std::optional<trace::PartitionName> partition_named(std::string_view text) {
+    const std::size_t dash = text.rfind('-');
+    if (dash == std::string_view::npos) return std::nullopt;
+    const auto index = parse_digits<std::int32_t>(text.substr(dash + 1));
+    if (!index) return std::nullopt;
+    return trace::PartitionName{std::string(text.substr(0, dash)), PartitionIndex(*index)};
+}
 
 Replicas replicas_of(const trace::Snapshot& now, const trace::PartitionName& partition) {
     Replicas replicas;
@@ -36,9 +44,9 @@ Replicas logs_in_order(const trace::Snapshot& snapshot, const std::string& focus
         logs.push_back(&*log);
         if (log->log_end > Offset(0)) used_topics.insert(key.name.topic);
     }
-    const auto first = partition_in("log:" + focus);
+    const auto first = partition_named(focus);
     std::ranges::stable_sort(logs, {}, [&](const trace::ReplicaPicture* log) {
-        const bool is_internal = log->name.topic.starts_with("__");
+        const bool is_internal = is_internal_topic(log->name.topic);
         return std::tuple(
             log->name != first,
             is_internal,
@@ -77,7 +85,7 @@ std::int64_t lag_of(const trace::Snapshot& now, const trace::GroupPicture& group
     }
     std::int64_t lag = 0;
     for (const auto& [name, offset] : offsets) {
-        if (const auto partition = partition_in("log:" + name))
+        if (const auto partition = partition_named(name))
             lag += lag_at(offset, replicas_of(now, *partition));
     }
     return lag;

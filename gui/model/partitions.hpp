@@ -4,10 +4,20 @@
 
 #include "core/timeline/snapshot/snapshot.hpp"
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::gui {
+
+// Reverses PartitionName::text(), which is how events and scenarios name a partition.
+std::optional<trace::PartitionName> partition_named(std::string_view text);
+
+// True for the topics that Kafka keeps for itself, such as the metadata log.
+constexpr bool is_internal_topic(std::string_view topic) {
+    return topic.starts_with("__");
+}
 
 // The replicas of one partition, by node id.
 using Replicas = std::vector<const trace::ReplicaPicture*>;

@@ -4,6 +4,7 @@
 #include "core/trace/kinds/transaction.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
 #include "gui/model/faults.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/question.hpp"
 #include "gui/model/text/loss.hpp"
 #include "gui/model/text/sentences.hpp"
@@ -210,7 +211,7 @@ void Run::note_mark(const trace::Event& event, const trace::AnyKind& kind) {
             const std::string name = trace::PartitionName{k.topic, k.partition}.text();
             const bool is_wanted =
                 head_.focus.empty() ? marks_.size() < election_marks_max : name == head_.focus;
-            if (event.node != k.leader || !is_wanted || k.topic.starts_with("__")) return;
+            if (event.node != k.leader || !is_wanted || is_internal_topic(k.topic)) return;
             NodeId& known = leaders_.try_emplace(name, k.leader).first->second;
             if (std::exchange(known, k.leader) == k.leader) return;
             mark(MarkKind::election, tr_both("%1 leads %2", names_[event.node], name));

@@ -239,7 +239,7 @@ void draw_queue(Scene& scene,
                 const std::string& name,
                 const trace::QueuePicture& queue,
                 Box row) {
-    const auto partition = partition_in("log:" + name);
+    const auto partition = partition_named(name);
     const Offset end =
         queue.start + (partition ? lag_at(queue.start, replicas_of(view.now, *partition)) : 0);
     scene.text({row.left(), row.top() + 2, queued_width - 6, 18},

@@ -1,6 +1,7 @@
 #include "gui/scene/page_layout.hpp"
 
 #include "gui/model/lesson.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/scene/groups_layout.hpp"
@@ -22,14 +23,14 @@ constexpr double heading_height = 36;
 // True if a topic of a user has a partition with several replicas.
 bool has_replication(const trace::Snapshot& snapshot) {
     const auto is_same = [](const auto& a, const auto& b) {
-        return a.first.name == b.first.name && !a.first.name.topic.starts_with("__");
+        return a.first.name == b.first.name && !is_internal_topic(a.first.name.topic);
     };
     return std::ranges::adjacent_find(*snapshot.replicas, is_same) != snapshot.replicas->end();
 }
 
 bool has_topics(const trace::Snapshot& snapshot) {
     return std::ranges::any_of(*snapshot.replicas, [](const auto& entry) {
-        return !entry.first.name.topic.starts_with("__");
+        return !is_internal_topic(entry.first.name.topic);
     });
 }
 

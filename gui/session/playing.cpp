@@ -4,6 +4,7 @@
 #include "core/timeline/fold/fold.hpp"
 #include "core/timeline/query/event_index.hpp"
 #include "gui/model/flights.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/session/session.hpp"
 
@@ -190,7 +191,7 @@ bool Session::go_to(const std::string& place) {
         return event && go_to(*event);
     }
     const std::vector<std::string> parts = split(place, '@');
-    const auto partition = parts.size() == 2 ? partition_in("log:" + parts[0]) : std::nullopt;
+    const auto partition = parts.size() == 2 ? partition_named(parts[0]) : std::nullopt;
     const auto offset = partition ? parse_number<std::int64_t>(parts[1]) : std::nullopt;
     if (!offset) return false;
     for (const trace::Event& event : run().events()) {

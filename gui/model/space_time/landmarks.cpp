@@ -2,6 +2,7 @@
 
 #include "core/trace/kinds/metadata.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "gui/model/partitions.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -88,7 +89,7 @@ void Landmarks::note_protocol(const trace::Event& event, const trace::AnyKind& k
             if (k.role == resigned) add(event, LandmarkSort::change);
         },
         [&](const kinds::LeaderChanged& k) {
-            if (k.leader != event.node || k.topic.starts_with("__")) return;
+            if (k.leader != event.node || is_internal_topic(k.topic)) return;
             NodeId& known = leaders_.try_emplace({k.topic, k.partition}, k.leader).first->second;
             if (std::exchange(known, k.leader) != k.leader) add(event, LandmarkSort::leader);
         },

@@ -1,7 +1,7 @@
 #include "gui/model/text/loss.hpp"
 
 #include "core/timeline/query/event_index.hpp"
-#include "gui/model/objects.hpp"
+#include "gui/model/partitions.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -241,7 +241,7 @@ Bilingual explain_loss(const Run& run) {
     if (!position) return {};
     const auto violation = trace::decode<kinds::InvariantViolated>(run.events()[*position]);
     const kinds::Affected& lost = violation->affected;
-    const auto partition = partition_in("log:" + lost.partition);
+    const auto partition = partition_named(lost.partition);
     if (!partition) return {};
     RecordHistory history({lost.client, *partition, lost.offset}, run.all());
     for (const trace::Event& event : run.events() | std::views::take(*position))

@@ -1,6 +1,7 @@
 #include "gui/model/zookeeper/tree_rows.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "gui/model/partitions.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -76,7 +77,7 @@ RowChooser::Paths RowChooser::children_of(const std::string& path, std::size_t c
     if (znode == nullptr) return paths;
     for (const auto& [name, child] : znode->children) {
         if (paths.size() == searched_children_max) break;
-        if (!name.starts_with("__") || !wish_.is_brief) paths.push_back(path + "/" + name);
+        if (!is_internal_topic(name) || !wish_.is_brief) paths.push_back(path + "/" + name);
     }
     std::ranges::stable_sort(paths, {}, sequence_number_in);
     paths.resize(std::min(paths.size(), count_max));

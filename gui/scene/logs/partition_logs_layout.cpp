@@ -1,6 +1,7 @@
 #include "gui/scene/logs/partition_logs_layout.hpp"
 
 #include "core/base/internal_topics.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
@@ -396,7 +397,7 @@ void draw_legend(Scene& scene, const View& view, std::set<CellState> states, boo
     bool has_follower = false;
     bool has_synced = false;
     for (const auto& [key, log] : *view.now.replicas) {
-        if (key.name.topic.starts_with("__")) continue;
+        if (is_internal_topic(key.name.topic)) continue;
         has_follower = has_follower || (log->leader != no_node && log->leader != key.node);
         has_synced = has_synced || log->synced > log->log_start;
     }
@@ -424,7 +425,7 @@ std::vector<Replicas> partitions_in_order(const View& view) {
     std::set<trace::PartitionName> seen;
     std::vector<Replicas> out;
     for (const ReplicaPicture* log : logs_in_order(view.now, view.focus)) {
-        if (view.is_lesson && log->name.topic.starts_with("__")) continue;
+        if (view.is_lesson && is_internal_topic(log->name.topic)) continue;
         if (has_own_pane && log->name.topic == metadata_topic) continue;
         if (seen.insert(log->name).second) out.push_back(replicas_of(view.now, log->name));
     }

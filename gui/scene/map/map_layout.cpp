@@ -2,6 +2,7 @@
 
 #include "core/protocol/messages/cluster/envelope.hpp"
 #include "gui/model/flights.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/roles.hpp"
 #include "gui/model/text/security_texts.hpp"
 #include "gui/model/text/sentences.hpp"
@@ -140,7 +141,7 @@ private:
 
     // The quorum has its own pane, and lessons do not show the internal topics.
     bool is_shown(const trace::ReplicaPicture& log) const {
-        return !log.name.topic.starts_with("__") && !is_controller(log.node);
+        return !is_internal_topic(log.name.topic) && !is_controller(log.node);
     }
 
     // A crowded map emphasizes only the selected node or link.

@@ -1,17 +1,16 @@
 #include "gui/stage/model/cast.hpp"
 
-#include "core/base/text/parse.hpp"
 #include "core/trace/stage_names.hpp"
+#include "gui/model/partitions.hpp"
 
 namespace glasslog::gui {
 namespace {
 
 // "orders-2" is "orders (partition 2)" if `orders` is an actor. Any other name stays as it is.
 std::string partition_in_words(const Cast& cast, const std::string& name, const Translator& tr) {
-    const std::size_t dash = name.rfind('-');
-    if (dash == std::string::npos || !cast.actors.contains(name.substr(0, dash))) return name;
-    const auto index = parse_number<std::uint32_t>(name.substr(dash + 1));
-    return index ? tr("%1 (partition %2)", cast.name_of(name.substr(0, dash), tr), *index) : name;
+    const auto named = partition_named(name);
+    if (!named || !cast.actors.contains(named->topic)) return name;
+    return tr("%1 (partition %2)", cast.name_of(named->topic, tr), named->partition);
 }
 
 }  // namespace

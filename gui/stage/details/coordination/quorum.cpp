@@ -3,6 +3,7 @@
 
 #include "core/base/internal_topics.hpp"
 #include "gui/controls/shapes.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/stage/details/coordination/record_cards.hpp"
 #include "gui/stage/details/subjects.hpp"
 
@@ -85,7 +86,7 @@ bool QuorumAnnotator::see(const Facts& facts, Origin at, const trace::AnyKind& k
     VoterHistory& voter = voters_[at.node];
     kind.match(
         [&](const kinds::MetadataStored& k) {
-            if (k.topic.starts_with("__")) return;
+            if (is_internal_topic(k.topic)) return;
             std::erase_if(voter.lost, [&](const auto& old) { return old.topic == k.topic; });
             if (voter.changes.size() == tiles_max) voter.changes.pop_front();
             voter.changes.push_back(k);

@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "gui/controls/shapes.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/model/zookeeper/ensemble.hpp"
 #include "gui/model/zookeeper/znode_texts.hpp"
 
@@ -103,7 +104,7 @@ void ZnodeLister::add_children(const std::string& parent) {
 // One row stands for the znodes with the states of all partitions.
 void ZnodeLister::add_topic(const std::string& name, const trace::ZnodePicture& topic) {
     const trace::ZnodePicture* const first = topic.find("/partitions/0/state");
-    if (first == nullptr || name.starts_with("__")) return;
+    if (first == nullptr || is_internal_topic(name)) return;
     const auto& partitions = topic.find("/partitions")->children;
     const std::string path = "/brokers/topics/" + name;
     ZnodeRow& row = rows_.emplace_back(ZnodeRow{path, path});

@@ -1,6 +1,6 @@
 // What consumers have read and processed, their groups, and the bookmarks of these.
 
-#include "core/base/text/parse.hpp"
+#include "gui/model/partitions.hpp"
 #include "gui/stage/pace/facts/fold.hpp"
 
 #include <algorithm>
@@ -22,15 +22,6 @@ GroupFacts* coordinated_group(Facts& facts, Origin at, const std::string& name) 
     GroupFacts& group = facts.groups[name];
     group.coordinator = at.node;
     return &group;
-}
-
-// Reverses PartitionName::text(), which is how events list partitions.
-std::optional<PartitionName> listed_partition(std::string_view text) {
-    const std::size_t dash = text.rfind('-');
-    if (dash == std::string_view::npos) return std::nullopt;
-    const auto index = parse_digits<std::int32_t>(text.substr(dash + 1));
-    if (!index) return std::nullopt;
-    return PartitionName{std::string(text.substr(0, dash)), PartitionIndex(*index)};
 }
 
 void note_reads(PartitionFacts& partition, Origin at, Offset from, Offset upto) {
@@ -137,7 +128,7 @@ bool fold(Facts& facts, Origin at, const kinds::MemberAssigned& k) {
     MemberFacts& member = group->members[k.member];
     std::vector<PartitionName> partitions;
     for (const std::string& text : k.partitions.items()) {
-        const auto name = listed_partition(text);
+        const auto name = partition_named(text);
         if (name && partitions.size() < partitions_max) partitions.push_back(*name);
     }
     std::sort(partitions.begin(), partitions.end());

@@ -1,5 +1,6 @@
 // The logs of partitions: their replicas, leaders, records and high watermarks.
 
+#include "gui/model/partitions.hpp"
 #include "gui/stage/pace/facts/fold.hpp"
 
 #include <algorithm>
@@ -11,7 +12,7 @@ constexpr std::size_t noted_copies_max = 8;
 
 // Returns null for an internal topic, and for what has no place on the stage.
 PartitionFacts* add_replica(Facts& facts, const PartitionName& name, NodeId node) {
-    if (name.topic.starts_with("__") || name.partition < PartitionIndex(0)) return nullptr;
+    if (is_internal_topic(name.topic) || name.partition < PartitionIndex(0)) return nullptr;
     if (facts.node(node) == nullptr) return nullptr;
     if (facts.partitions.size() == partitions_max && !facts.partitions.contains(name))
         return nullptr;
