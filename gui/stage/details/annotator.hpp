@@ -16,11 +16,14 @@ class Annotator {
 public:
     virtual ~Annotator() = default;
 
-    virtual bool takes(trace::EventKind kind) const = 0;
+    // By default it takes no events, because the facts have all that it needs.
+    virtual bool takes(trace::EventKind /*kind*/) const { return false; }
 
     // Events come in the order of the trace, each after the tiles before it have landed. Returns
     // true if annotate() may now have another result.
-    virtual bool see(const Facts& facts, Origin at, const trace::AnyKind& kind) = 0;
+    virtual bool see(const Facts& /*facts*/, Origin /*at*/, const trace::AnyKind& /*kind*/) {
+        return false;
+    }
 
     // Adds the details that the model draws to it. The rest of the model is complete.
     virtual void annotate(const Facts& facts, StageModel& model) const = 0;

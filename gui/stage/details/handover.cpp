@@ -59,15 +59,8 @@ Tray undelivered_records(const ProducerFacts& producer) {
     return tray;
 }
 
-// The facts have all that it needs, so it takes no events.
 class HandoverAnnotator final : public Annotator {
 public:
-    bool takes(trace::EventKind /*kind*/) const override { return false; }
-
-    bool see(const Facts& /*facts*/, Origin /*at*/, const trace::AnyKind& /*kind*/) override {
-        return false;
-    }
-
     void annotate(const Facts& facts, StageModel& model) const override {
         if (!model.draws(StageDetail::confirmations)) return;
         for (const ShownLog& shown : shown_logs(facts, model)) {

@@ -1,6 +1,7 @@
 // The sequence numbers of idempotent producers, the records that a producer has sent again, and
 // whether the log has them once or twice.
 
+#include "gui/stage/details/clients.hpp"
 #include "gui/stage/details/shown_logs.hpp"
 #include "gui/stage/details/subjects.hpp"
 
@@ -32,22 +33,23 @@ struct SequencedRecord {
     bool is_retried = false;
 };
 
-class SequencesAnnotator final : public Annotator {
+class SequencesAnnotator final
+    : public AnnotatorOf<SequencesAnnotator, kinds::RecordStored, kinds::RecordSettled> {
 public:
-    bool takes(trace::EventKind kind) const override {
-        return KindSet<kinds::RecordStored, kinds::RecordSettled>::contains(kind);
+    bool on(const Facts& /*facts*/, Origin /*at*/, const kinds::RecordStored& k) {
+        append_within(records_, sequenced_records_max, {k});
+        return true;
     }
 
-    bool see(const Facts& facts, Origin at, const trace::AnyKind& kind) override {
-        return kind.match(
-            [&](const kinds::RecordStored& k) {
-                records_.push_back({k});
-                if (records_.size() > sequenced_records_max) records_.pop_front();
-            },
-            [&](const kinds::RecordSettled& k) {
-                const NodeFacts* const producer = facts.node(at.node);
-                if (producer != nullptr) note_retry(producer->node.name, k);
-            });
+    // A retry stays on the stage until the next result of its producer.
+    bool on(const Facts& facts, Origin at, const kinds::RecordSettled& k) {
+        const NodeFacts* const producer = facts.node(at.node);
+        if (producer == nullptr) return false;
+        for (auto& [stored, is_retried] : records_) {
+            if (stored.producer != producer->node.name) continue;
+            is_retried = k.retries > 0 && stored.number == k.number && stored.offset == k.offset;
+        }
+        return true;
     }
 
     void annotate(const Facts& facts, StageModel& model) const override {
@@ -59,14 +61,6 @@ public:
     }
 
 private:
-    // A retry stays on the stage until the next result of its producer.
-    void note_retry(const std::string& producer, const kinds::RecordSettled& k) {
-        for (auto& [stored, is_retried] : records_) {
-            if (stored.producer != producer) continue;
-            is_retried = k.retries > 0 && stored.number == k.number && stored.offset == k.offset;
-        }
-    }
-
     void add_trays(const std::string& producer, std::vector<Tray>& trays) const {
         bool is_idempotent = false;
         Tray retries{{phrase("sent again"), Tone::plain, Icon::redo}};

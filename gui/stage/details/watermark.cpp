@@ -23,15 +23,8 @@ Tray in_sync_tray(const std::vector<ShownLog>& logs, const StageModel& model) {
     return tray;
 }
 
-// The facts have all that it needs, so it takes no events.
 class WatermarkAnnotator final : public Annotator {
 public:
-    bool takes(trace::EventKind /*kind*/) const override { return false; }
-
-    bool see(const Facts& /*facts*/, Origin /*at*/, const trace::AnyKind& /*kind*/) override {
-        return false;
-    }
-
     void annotate(const Facts& facts, StageModel& model) const override {
         if (!model.draws(StageDetail::watermark)) return;
         const std::vector<ShownLog> logs = shown_logs(facts, model);
