@@ -1,5 +1,7 @@
 #include "gui/stage/pace/plan/chatter.hpp"
 
+#include "core/protocol/api_list.hpp"
+
 #include <algorithm>
 
 namespace glasslog::gui::pace {
@@ -15,9 +17,11 @@ constexpr std::size_t busy_links_max = 6;
 constexpr std::size_t messages_under_way_max = 512;
 constexpr std::size_t chatting_links_max = 1'024;
 
-// Vote, BeginQuorumEpoch and EndQuorumEpoch explain an election, so they do not wait for a pause.
+// These requests explain an election, so they do not wait for a pause.
 constexpr bool is_about_election(std::int16_t api_key) {
-    return api_key >= 52 && api_key <= 54;
+    const auto api = protocol::ApiKey(api_key);
+    return api == protocol::VoteRequest::key || api == protocol::BeginQuorumEpochRequest::key ||
+           api == protocol::EndQuorumEpochRequest::key;
 }
 
 template <typename Kind>
