@@ -132,11 +132,6 @@ void PromiseModel::see_start(NodeId node) {
     machine.file = config->properties;
     machine.image = nullptr;
     machine.is_superseded = false;
-    const DiskImage& disk = cluster_.world().disk(node);
-    machine.has_started_clean =
-        std::ranges::all_of(log_directories_on(disk), [&](const std::string& root) {
-            return disk.find(root + "/.kafka_cleanshutdown").has_value();
-        });
 }
 
 void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) {

@@ -11,17 +11,6 @@
 #include <utility>
 
 namespace glasslog::sim {
-namespace {
-
-// An unclean start ends the eligibility of a broker (KIP-966). If the controller has dropped it
-// before, its registration does not change the partition.
-void end_eligibility(TrackedPartition& partition, NodeId broker) {
-    if (!metadata::contains(partition.state.isr, broker) &&
-        !metadata::contains(partition.state.eligible_leader_replicas, broker))
-        std::erase(partition.guardians, broker);
-}
-
-}  // namespace
 
 // A leader can learn of a new ISR, and a client of a deletion, before any broker has a new image.
 void PromiseModel::see_znode(const std::string& path) {
@@ -90,11 +79,8 @@ void PromiseModel::adopt(metadata::ImagePtr image, const metadata::Image* ancest
             if (present != nullptr) change_topic(*before, ancestor, **present);
         });
     for (auto& [node, machine] : machines_) {
-        if (!has_new_registration(*before, *image_, node)) continue;
-        machine.is_unclean = machine.is_wiped = false;
-        if (machine.has_started_clean || image_->find_broker(node) == nullptr) continue;
-        for (auto& [name, partition] : partitions_)
-            end_eligibility(partition, node);
+        if (has_new_registration(*before, *image_, node))
+            machine.is_unclean = machine.is_wiped = false;
     }
 }
 

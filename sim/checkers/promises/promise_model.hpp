@@ -92,8 +92,7 @@ private:
         metadata::ImagePtr image;
         bool is_unclean = false;  // it has crashed since its last registration
         bool is_wiped = false;    // the controller still knows the directories of its former disk
-        bool is_superseded = false;      // a later process on another machine has its node.id
-        bool has_started_clean = false;  // each log directory had the marker of a clean shutdown
+        bool is_superseded = false;  // a later process on another machine has its node.id
     };
 
     Machine& machine_of(NodeId node);
