@@ -5,22 +5,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <string_view>
 
 namespace glasslog::sim {
 namespace {
 
 constexpr Duration look_interval = Duration::milliseconds(100);
 
-// The ensemble and its clients run the code of these areas, where a path can delay or drop a ping.
-constexpr std::string_view areas_of_ensemble[]{"storage", "quorum", "connections", "ZooKeeper"};
+// These paths pause a server of the ensemble, hold back what it forwards, or drop a connection. The
+// others only choose another way to do the same work, or are not in its code.
+constexpr runtime::RarePath paths_that_delay_pings[]{runtime::RarePath::slow_lookup,
+                                                     runtime::RarePath::slow_apply,
+                                                     runtime::RarePath::lost_quorum_response,
+                                                     runtime::RarePath::lost_response,
+                                                     runtime::RarePath::dropped_idle_connection,
+                                                     runtime::RarePath::muted_connection,
+                                                     runtime::RarePath::one_command_envelope,
+                                                     runtime::RarePath::dropped_zookeeper_client,
+                                                     runtime::RarePath::zookeeper_reconnect};
 
-bool can_reach_ensemble(const ForceRarePath& fault) {
+bool can_delay_pings(const ForceRarePath& fault) {
     if (fault.path < ForceRarePath::first_named) return true;
-    const runtime::RarePathKind& kind =
-        runtime::rare_paths()[static_cast<std::size_t>(fault.path - ForceRarePath::first_named)];
-    return kind.path != runtime::RarePath::late_broker_list &&
-           std::ranges::count(areas_of_ensemble, kind.area) > 0;
+    const auto path = static_cast<runtime::RarePath>(fault.path - ForceRarePath::first_named);
+    return std::ranges::count(paths_that_delay_pings, path) > 0;
 }
 
 }  // namespace
@@ -44,7 +50,7 @@ bool SessionsKept::disturbs(const FaultReport& report, NodeId client) const {
     if (std::holds_alternative<Crash>(fault) || std::holds_alternative<Restart>(fault))
         return false;
     if (const auto* const forced = std::get_if<ForceRarePath>(&fault))
-        return report.effects > 0 && can_reach_ensemble(*forced);
+        return report.effects > 0 && can_delay_pings(*forced);
     if (kind_of(fault).part == FaultPart::store) return false;
     std::vector<NodeId> nodes = nodes_of(fault);
     // The node that gets the misdirected connections does not suffer.

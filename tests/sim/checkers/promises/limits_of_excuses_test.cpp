@@ -463,6 +463,8 @@ TEST(LimitsOfExcusesTest, OnlyAFaultThatCanReachTheEnsembleExcusesAnExpiry) {
     EXPECT_THAT(report_during("rare-path slow-apply every 1"), testing::Not(objects));
     EXPECT_THAT(report_during("rare-path slow-apply every 1000"), objects);
     EXPECT_THAT(report_during("rare-path early-retention every 1"), objects);
+    EXPECT_THAT(report_during("rare-path evicted-tail every 1"), objects);
+    EXPECT_THAT(report_during("rare-path short-socket-read every 1"), objects);
     EXPECT_THAT(report_during("dead-store"), objects);
 }
 
