@@ -26,10 +26,7 @@ using protocol::WireError;
 bool has_decided_itself(const Exchange& exchange) {
     const LeaderEpoch epoch = exchange.asked.controller_epoch;
     if (epoch != no_leader_epoch && epoch == exchange.server.controller_epoch()) return true;
-    const auto& listeners = exchange.server.program.reactor(0).config().quorum.listeners;
-    return std::ranges::any_of(listeners, [&](const broker::ListenerAddress& listener) {
-        return listener.bind.name == exchange.line.listener;
-    });
+    return exchange.server.is_to_controller(exchange.line);
 }
 
 void check_in_image(const Exchange& exchange,
@@ -185,6 +182,7 @@ void check_broker_registration(const Exchange& exchange) {
 
 void note_broker_heartbeat(ServerView& server, Asked& asked) {
     const auto& request = asked.as<protocol::BrokerHeartbeatRequest>();
+    asked.refusal_count = refusal_count_of(server.world, request.broker_id);
     if (!request.want_fence && !request.want_shut_down) return;
     ++server.heartbeats[request.broker_id].wishes[request.broker_epoch].open_count;
 }
@@ -196,8 +194,9 @@ void check_broker_heartbeat(const Exchange& exchange) {
     follow_wishes(exchange);
     if (response.error_code != WireError::none) return;
     if (!response.is_fenced) {
-        Instant& renewed_at = exchange.server.heartbeats[request.broker_id].renewed_at;
-        renewed_at = std::max(renewed_at, exchange.asked.own_arrived_at);
+        BrokerBeats& beats = exchange.server.heartbeats[request.broker_id];
+        beats.renewed_at = std::max(beats.renewed_at, exchange.asked.own_arrived_at);
+        beats.refusal_count = std::max(beats.refusal_count, exchange.asked.refusal_count);
     }
     const char* const claim = response.is_fenced ? "the broker is fenced" : "the broker may serve";
     check_in_image(exchange, claim, [&](const Image& image) {

@@ -25,13 +25,16 @@ const metadata::Topic* topic_named(const metadata::Image& image, const NamedPart
                                     : image.find_topic(named.topic_id);
 }
 
-bool may_have_quota(const metadata::Image& image, const std::string& client_id) {
+bool may_have_quota(const metadata::Image& image,
+                    const std::string& client_id,
+                    broker::QuotaKind kind) {
+    const std::string_view key = broker::quota_kind_names[static_cast<std::size_t>(kind)];
     bool is_found = false;
     image.security.quotas.for_each([&](const metadata::QuotaName& name, const auto& /*record*/) {
         const auto named = name.entity.find("client-id");
         const bool is_of_other =
             named != name.entity.end() && named->second.value_or(client_id) != client_id;
-        is_found = is_found || !(is_of_other || name.entity.contains("ip"));
+        is_found = is_found || (name.quota == key && !is_of_other);
     });
     return is_found;
 }
@@ -39,7 +42,10 @@ bool may_have_quota(const metadata::Image& image, const std::string& client_id) 
 void FetchSession::follow(const protocol::FetchRequest& request) {
     const bool continues = request.session_epoch > 0 && request.session_id == id &&
                            request.session_epoch == next_epoch;
-    if (!continues) positions.clear();
+    if (!continues) {
+        positions.clear();
+        is_complete = request.session_epoch <= 0;
+    }
     next_epoch = request.session_epoch == INT32_MAX ? 1 : request.session_epoch + 1;
     for (const auto& topic : request.topics) {
         for (const auto& asked : topic.partitions)

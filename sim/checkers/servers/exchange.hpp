@@ -3,6 +3,7 @@
 // Exchange: a request and its response, at the moment when the server sends the response. The
 // checks of api_table.cpp receive it, and compare it with the ServerView.
 
+#include "core/broker/quotas/ledger.hpp"
 #include "core/protocol/api.hpp"
 #include "core/protocol/message.hpp"
 #include "core/protocol/messages/headers.hpp"
@@ -31,8 +32,10 @@ struct NamedPartition {
 // Returns nullptr if the image lacks the topic.
 const metadata::Topic* topic_named(const metadata::Image& image, const NamedPartition& named);
 
-// True unless each quota in the image is for an address or for another client id.
-bool may_have_quota(const metadata::Image& image, const std::string& client_id);
+// True if the image has a quota of this kind that is not for another client id.
+bool may_have_quota(const metadata::Image& image,
+                    const std::string& client_id,
+                    broker::QuotaKind kind);
 
 // The result of a judge that cannot decide about every response.
 struct Judgement {
@@ -56,6 +59,7 @@ struct FetchSession {
 
     std::int32_t id = 0;
     std::int32_t next_epoch = 0;
+    bool is_complete = false;  // it has begun on this connection, so all its partitions are known
     std::map<NamedPartition, Position> positions;
 };
 
@@ -80,6 +84,7 @@ struct Asked {
     metadata::ImagePtr image = {};
     LeaderEpoch controller_epoch = no_leader_epoch;
     std::optional<ClassicStanding> standing = {};
+    std::uint64_t refusal_count = 0;  // a BrokerHeartbeat notes refusal_count_of() its sender
     bool expects_response = true;
     std::size_t frame_bytes = 0;
 

@@ -326,8 +326,9 @@ void check_fetch(const Exchange& exchange) {
     // A consumer that is over its quota gets no partitions (KIP-219).
     const std::string client_id = exchange.asked.header.client_id.value_or("");
     const bool may_be_throttled =
-        totals.answered.empty() && (response.throttle_time_ms > 0 || !exchange.has_same_image() ||
-                                    may_have_quota(*exchange.image, client_id));
+        totals.answered.empty() &&
+        (response.throttle_time_ms > 0 || !exchange.has_same_image() ||
+         may_have_quota(*exchange.image, client_id, broker::QuotaKind::fetched_bytes));
     if (fetcher_of(exchange.asked) == no_node && !may_be_throttled)
         check_nothing_withheld(exchange, totals);
 }

@@ -28,6 +28,29 @@ bool awaits_repair(const DiskImage& disk, const ReplicaMirror& mirror) {
 
 }  // namespace
 
+std::uint64_t refusal_count_of(World& world, NodeId broker) {
+    std::uint64_t count = 0;
+    for (const FaultReport& report : world.faults()) {
+        const auto* const refusal = std::get_if<RefuseConnects>(&report.fault);
+        const auto* const wrong = std::get_if<WrongHost>(&report.fault);
+        if ((refusal != nullptr && refusal->node == broker) ||
+            (wrong != nullptr && wrong->from == broker))
+            count += report.effects;
+    }
+    return count;
+}
+
+std::uint64_t disk_error_count_of(World& world, NodeId node) {
+    std::uint64_t count = 0;
+    for (const FaultReport& report : world.faults()) {
+        const FaultKind& kind = kind_of(report.fault);
+        if (kind.part == FaultPart::disk && !kind.is_damage() && kind.harm != FaultHarm::none &&
+            std::ranges::count(nodes_of(report.fault), node) > 0)
+            count += report.effects;
+    }
+    return count;
+}
+
 void ArrivedBatches::add(std::uint32_t crc) {
     if (newer_.size() == arrived_count_max) older_ = std::exchange(newer_, {});
     ++newer_[crc];
@@ -62,6 +85,13 @@ broker::Reactor& ServerView::owner_of(const replication::PartitionId& partition)
     return program.reactor(static_cast<std::size_t>(owner.value()));
 }
 
+bool ServerView::is_to_controller(const ServerLine& line) const {
+    const auto is_own = [&line](const broker::ListenerAddress& one) {
+        return one.bind.name == line.listener;
+    };
+    return std::ranges::any_of(program.reactor(0).config().quorum.listeners, is_own);
+}
+
 bool ServerView::is_stopping() const {
     const auto count = static_cast<std::size_t>(program.reactor(0).runtime().reactor_count);
     for (std::size_t i = 0; i < count; ++i) {
@@ -86,11 +116,7 @@ bool ServerView::was_slowed_since(Instant since) const {
 }
 
 bool ServerView::has_had_disk_error() const {
-    return std::ranges::any_of(world.faults(), [&](const FaultReport& report) {
-        const FaultKind& kind = kind_of(report.fault);
-        return kind.part == FaultPart::disk && !kind.is_damage() && kind.harm != FaultHarm::none &&
-               report.effects > 0 && std::ranges::count(nodes_of(report.fault), node) > 0;
-    });
+    return disk_error_count_of(world, node) > former_disk_error_count;
 }
 
 Instant ServerView::own_now() const {

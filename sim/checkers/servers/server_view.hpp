@@ -7,6 +7,7 @@
 #include "sim/checkers/servers/coordinator_logs.hpp"
 #include "sim/checkers/servers/metadata_history.hpp"
 #include "sim/checkers/servers/recovered_state.hpp"
+#include "sim/cluster/server_tap.hpp"
 #include "sim/faults/fault_kind.hpp"
 #include "sim/history/promises.hpp"
 #include "sim/specification/evidence.hpp"
@@ -20,6 +21,12 @@
 
 namespace glasslog::sim::servers {
 
+// Counts the connections to a broker that faults have refused or misdirected so far.
+std::uint64_t refusal_count_of(World& world, NodeId broker);
+
+// Counts the operations of the node's disk that faults have let fail so far.
+std::uint64_t disk_error_count_of(World& world, NodeId node);
+
 // What a controller has heard from one broker.
 struct BrokerBeats {
     // The heartbeats of one process that have asked to be fenced or to stop.
@@ -29,6 +36,7 @@ struct BrokerBeats {
     };
 
     Instant renewed_at = {};  // by its own clock, the arrival of the last one that it has accepted
+    std::uint64_t refusal_count = 0;            // refusal_count_of() at that time
     std::map<BrokerEpoch, Wishes> wishes = {};  // until a later heartbeat has unfenced the process
 };
 
@@ -69,6 +77,7 @@ struct ServerView {
     const AccessChecks* access = nullptr;  // null in a scenario without security
     const Promises* promises = nullptr;
 
+    std::uint64_t former_disk_error_count = disk_error_count_of(world, node);  // at its start
     Ticks ticks = {};
     std::map<replication::PartitionId, ReplicaMirror> replicas = {};
     std::map<replication::PartitionId, replication::Chain> chains = {};  // the last of each replica
@@ -89,6 +98,9 @@ struct ServerView {
 
     broker::Reactor& owner_of(const replication::PartitionId& partition) const;
 
+    // True for a connection to one of controller.listener.names.
+    bool is_to_controller(const ServerLine& line) const;
+
     // A server that stops turns all clients away, whatever it leads.
     bool is_stopping() const;
 
@@ -96,7 +108,7 @@ struct ServerView {
     // since that time. A slow operation of the disk can outlast its fault.
     bool was_slowed_since(Instant since) const;
 
-    // True if an operation of its disk has ever failed, also in an earlier process.
+    // True if an operation of its disk has failed since this process began.
     bool has_had_disk_error() const;
 
     // Returns the node's monotonic clock, which can jump and drift.

@@ -6,8 +6,14 @@
 #include "core/metadata/driver/service.hpp"
 #include "core/protocol/frame.hpp"
 #include "core/protocol/messages/cluster/envelope.hpp"
+#include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/security/sasl_handshake.hpp"
+#include "core/protocol/messages/share/share_fetch.hpp"
+#include "core/protocol/messages/topics/create_partitions.hpp"
+#include "core/protocol/messages/topics/create_topics.hpp"
+#include "core/protocol/messages/topics/delete_topics.hpp"
 #include "core/raft/driver/replicated_log.hpp"
+#include "core/replication/partition/fetch_proof.hpp"
 #include "sim/checkers/servers/api_table.hpp"
 #include "sim/checkers/servers/duties.hpp"
 #include "sim/properties/server_files.hpp"
@@ -56,11 +62,27 @@ bool begins_bare_tokens(const protocol::RequestHeader& header) {
            header.request_api_version == protocol::Version(0);
 }
 
-bool is_to_controller(const broker::Reactor& reactor, const ServerLine& line) {
-    const auto is_own = [&line](const broker::ListenerAddress& one) {
-        return one.bind.name == line.listener;
-    };
-    return std::ranges::any_of(reactor.config().quorum.listeners, is_own);
+// Any client can name a replica id, so only the Fetch of a registered process is replication.
+bool is_replication(const Asked& asked) {
+    if (asked.rules == nullptr || asked.rules->key != protocol::FetchRequest::key) return false;
+    const metadata::Broker* const sender = asked.image->find_broker(fetcher_of(asked));
+    return sender != nullptr &&
+           replication::may_be_sender(sender->incarnation_id,
+                                      asked.as<protocol::FetchRequest>().rack_id);
+}
+
+// Returns the quotas that a request counts for. Replication counts for none (KIP-13, KIP-124).
+std::set<broker::QuotaKind> quotas_charged_by(const Asked& asked) {
+    using enum broker::QuotaKind;
+    if (is_replication(asked)) return {};
+    const protocol::ApiKey key = asked.header.request_api_key;
+    if (key == protocol::ProduceRequest::key) return {request_microseconds, produced_bytes};
+    if (key == protocol::FetchRequest::key || key == protocol::ShareFetchRequest::key)
+        return {request_microseconds, fetched_bytes};
+    if (key == protocol::CreateTopicsRequest::key || key == protocol::DeleteTopicsRequest::key ||
+        key == protocol::CreatePartitionsRequest::key)
+        return {request_microseconds, changed_partitions};
+    return {request_microseconds};
 }
 
 }  // namespace
@@ -94,6 +116,7 @@ void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
     if (asked->rules != nullptr && asked->rules->note != nullptr) asked->rules->note(view_, *asked);
     conversation.line = line;
     conversation.client_id = asked->header.client_id.value_or("");
+    conversation.charged.merge(quotas_charged_by(*asked));
     note_quota(conversation);
     // Such a request is not kept, so a response to it finds none.
     if (!asked->expects_response) return;
@@ -119,6 +142,11 @@ void ServerWatch::on_response(const ServerLine& line, const Bytes& frame) {
         view_.reporter.compared(property::responses_timely);
     const Asked asked = std::move(conversation.open.front());
     conversation.open.pop_front();
+    // This response shows that the requests before the first Fetch have not left a follower muted.
+    if (conversation.open.empty() && is_replication(asked)) {
+        conversation.charged.clear();
+        conversation.has_had_quota = false;
+    }
     conversation.begin_wait(view_.world.now());
     judge_response(line, asked, frame);
     close_request(asked);
@@ -199,9 +227,12 @@ void ServerWatch::look_at_waits() {
 // No quota applies to the listeners of a controller.
 void ServerWatch::note_quota(Conversation& conversation) const {
     const ServerLine& line = conversation.line;
-    if (conversation.has_had_quota || is_to_controller(view_.program.reactor(0), line)) return;
+    if (conversation.has_had_quota || view_.is_to_controller(line)) return;
     const metadata::ImagePtr image = view_.program.image_at(line.reactor, line.listener);
-    conversation.has_had_quota = may_have_quota(*image, conversation.client_id);
+    conversation.has_had_quota =
+        std::ranges::any_of(conversation.charged, [&](broker::QuotaKind kind) {
+            return may_have_quota(*image, conversation.client_id, kind);
+        });
 }
 
 Unanswered ServerWatch::first_open(const Conversation& conversation) const {
@@ -224,7 +255,7 @@ void ServerWatch::judge_wait(Conversation& conversation) {
     const bool lacks_memory = reactor.server().memory_bytes_left() == 0;
     // A broker answers nothing until it has registered and caught up (KIP-631). Most clients then
     // wait in ApiVersions, but kafkajs asks for the versions only on its first connection.
-    const bool is_starting = !reactor.is_ready() && !is_to_controller(reactor, conversation.line);
+    const bool is_starting = !reactor.is_ready() && !view_.is_to_controller(conversation.line);
     if (lacks_memory || is_starting || asked.rules->may_wait(request)) {
         conversation.due_since.reset();
     } else if (!conversation.due_since) {

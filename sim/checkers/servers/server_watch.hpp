@@ -11,6 +11,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace glasslog::sim::servers {
@@ -40,10 +41,11 @@ private:
         bool is_readable = true;  // false after bytes that are not a request of Kafka
         ServerLine line;
         std::string client_id;
-        bool has_had_quota = false;        // a connection can stay muted after its quota is gone
-        Instant waits_since;               // these three are about the first open request
-        std::optional<Instant> due_since;  // it has had no reason to wait from then on
-        bool is_watched = false;           // a look has found it open, without an excuse
+        std::set<broker::QuotaKind> charged;  // the quotas that its requests have counted for
+        bool has_had_quota = false;           // a connection can stay muted after its quota is gone
+        Instant waits_since;                  // these three are about the first open request
+        std::optional<Instant> due_since;     // it has had no reason to wait from then on
+        bool is_watched = false;              // a look has found it open, without an excuse
 
         void begin_wait(Instant now) {
             waits_since = now;

@@ -10,28 +10,21 @@
 
 #include <algorithm>
 #include <utility>
-#include <variant>
 
 namespace glasslog::sim::servers {
 namespace {
 
 // With glasslog.fast.fence, a broker is fenced at once if its address refuses connections. Apart
-// from its own end, only two faults and a copy with its id can cause that. The network and the
-// quorum can delay the fencing that follows a refusal for any time.
-bool may_seem_stopped(const ServerView& server, NodeId broker) {
+// from its own end, only two faults and a copy with its id can cause that. A heartbeat shows that
+// the broker runs, so the refusals before the last accepted one explain nothing.
+bool may_seem_stopped(const ServerView& server, NodeId broker, const BrokerBeats& beats) {
     World& world = server.world;
     auto* const program = dynamic_cast<BrokerProgram*>(world.program(broker));
     if (program == nullptr || !program->is_ready() || program->reactor(0).is_stopping())
         return true;
     if (!server.program.reactor(0).config().get(settings::glasslog_fast_fence)) return false;
-    const auto has_refused = [broker](const FaultReport& report) {
-        const auto* const refusal = std::get_if<RefuseConnects>(&report.fault);
-        const auto* const wrong = std::get_if<WrongHost>(&report.fault);
-        return report.effects > 0 && ((refusal != nullptr && refusal->node == broker) ||
-                                      (wrong != nullptr && wrong->from == broker));
-    };
     return world.find_node(world.name_of(broker) + copy_suffix) ||
-           std::ranges::any_of(world.faults(), has_refused);
+           refusal_count_of(world, broker) > beats.refusal_count;
 }
 
 }  // namespace
@@ -105,7 +98,7 @@ void TimeoutWatch::judge_fencing(const ServerView& server, const metadata::Broke
     const auto found = server.heartbeats.find(broker.id);
     const BrokerBeats beats = found == server.heartbeats.end() ? BrokerBeats() : found->second;
     if (broker.id == config.node_id || beats.wishes.contains(broker.epoch) ||
-        may_seem_stopped(server, broker.id))
+        may_seem_stopped(server, broker.id, beats))
         return;
     const Duration silence = server.own_now() - std::max(beats.renewed_at, quorum_epoch_began_at_);
     Complaint complaint;

@@ -161,10 +161,14 @@ bool delete_records_waits(const Unanswered& request) {
 }
 
 bool list_offsets_waits(const Unanswered& request) {
-    const auto is_tiered = [](const auto& entry) {
-        return entry.second.replica().settings().is_tiered;
-    };
-    return std::ranges::any_of(request.server.replicas, is_tiered);
+    for (const auto& topic : request.asked.as<protocol::ListOffsetsRequest>().topics) {
+        for (const auto& partition : topic.partitions) {
+            const NamedPartition named{topic.name, {}, partition.partition_index};
+            const ReplicaMirror* const mirror = present_replica(request, named);
+            if (mirror != nullptr && mirror->replica().settings().is_tiered) return true;
+        }
+    }
+    return false;
 }
 
 bool markers_wait(const Unanswered& request) {
@@ -193,10 +197,11 @@ bool share_fetch_waits(const Unanswered& request) {
 // The session of a follower hides nothing, because it ends with its connection. A follower gets
 // records from the store while its leader knows no copy to which it could skip.
 bool fetch_waits(const Unanswered& request) {
-    if (fetcher_of(request.asked) == no_node && may_read_store(request)) return true;
     const auto& fetch = request.asked.as<FetchRequest>();
     FetchSession session = request.session;
     session.follow(fetch);
+    const bool hides_partitions = fetcher_of(request.asked) == no_node && !session.is_complete;
+    if (hides_partitions && may_read_store(request)) return true;
     bool is_due = request.waited > Duration::milliseconds(fetch.max_wait_ms);
     for (const auto& [named, position] : session.positions) {
         const ReplicaMirror* const mirror = present_replica(request, named);

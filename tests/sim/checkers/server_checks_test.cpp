@@ -16,6 +16,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 #include <map>
 #include <set>
@@ -55,6 +56,19 @@ constexpr auto replicated_cluster =
     R"(
 topic orders partitions 1 replicas 2
 load p1 produce orders rate 10/s transaction 1 request-timeout 500ms
+end at 10s
+)";
+
+// The store has records of `archive`, which no consumer reads.
+constexpr auto tiered_cluster =
+    "cluster brokers 1 controllers 1 remote.log.storage.system.enable=true "
+    "remote.log.manager.task.interval.ms=100 log.retention.check.interval.ms=100"
+    R"(
+topic archive remote.storage.enable=true segment.ms=50 local.retention.ms=50
+topic orders
+load p1 produce archive rate 20/s
+load p2 produce orders rate 20/s
+load r1 consume orders
 end at 10s
 )";
 
@@ -217,6 +231,22 @@ public:
         world.run_for(Duration::seconds(2));
     }
 
+    // Sets the quota of all client ids.
+    void set_default_quota(const std::string& key) {
+        protocol::AlterClientQuotasRequest request;
+        auto& entry = request.entries.emplace_back();
+        entry.entity.push_back({"client-id", std::nullopt});
+        entry.ops.push_back({key, protocol::Float64(std::bit_cast<std::uint64_t>(1e6)), false});
+        cluster_.metadata(*cluster_.controller())->ask(request, [](const metadata::Response&) {});
+        cluster_.world().run_for(Duration::seconds(1));
+    }
+
+    // Drops the responses to this API from now on, until they are overdue.
+    void leave_unanswered(ApiKey key) {
+        forgery_.unanswered = key;
+        cluster_.world().run_for(Duration::seconds(4));
+    }
+
     // The others go on without the broker, which then returns with what it has in memory.
     void depose(NodeId broker) {
         World& world = cluster_.world();
@@ -306,6 +336,40 @@ TEST(ServerChecksTest, ObjectsToAResponseThatNeverComes) {
                              protocol::EndTxnRequest::key,
                              protocol::OffsetCommitRequest::key})
         EXPECT_THAT(violated_by({.unanswered = key}), ElementsAre("responses-timely"));
+}
+
+// Matches the complaints if a broker, and not only the controller, owes a response to this API.
+auto has_overdue(ApiKey key) {
+    return testing::Contains(testing::ContainsRegex(
+        fmt::format("b[0-9]: a response has been due .*; {} version", protocol::api_name(key))));
+}
+
+TEST(ServerChecksTest, AQuotaExcusesOnlyTheWaitsOfRequestsThatCountForIt) {
+    const auto may_wait = [](const std::string& quota, ApiKey key) {
+        WatchedCluster cluster(
+            {.further_lines = "load p2 produce orders rate 10/s\n", .cluster = replicated_cluster});
+        cluster.set_default_quota(quota);
+        cluster.leave_unanswered(key);
+        return !testing::Value(cluster.complaints, has_overdue(key));
+    };
+
+    EXPECT_TRUE(may_wait("producer_byte_rate", protocol::ProduceRequest::key));
+    EXPECT_TRUE(may_wait("request_percentage", protocol::ProduceRequest::key));
+    EXPECT_FALSE(may_wait("consumer_byte_rate", protocol::ProduceRequest::key));
+    // Only followers fetch from the brokers of this cluster.
+    EXPECT_FALSE(may_wait("consumer_byte_rate", protocol::FetchRequest::key));
+    EXPECT_FALSE(may_wait("request_percentage", protocol::FetchRequest::key));
+}
+
+TEST(ServerChecksTest, ATieredTopicDoesNotExcuseTheWaitsForAnotherOne) {
+    WatchedCluster fetched({.cluster = tiered_cluster});
+    const WatchedCluster listed(
+        {.unanswered = protocol::ListOffsetsRequest::key, .cluster = tiered_cluster});
+
+    fetched.leave_unanswered(protocol::FetchRequest::key);
+
+    EXPECT_THAT(fetched.complaints, has_overdue(protocol::FetchRequest::key));
+    EXPECT_THAT(listed.complaints, has_overdue(protocol::ListOffsetsRequest::key));
 }
 
 TEST(ServerChecksTest, ObjectsToAnErrorOfAnotherApi) {

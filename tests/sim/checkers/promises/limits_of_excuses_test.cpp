@@ -328,6 +328,36 @@ TEST(LimitsOfExcusesTest, HalfARequestDoesNotHideASmallerLeak) {
         HasSubstr("answered requests count for queued.max.request.bytes"));
 }
 
+TEST(LimitsOfExcusesTest, ARefusedConnectionExcusesAFencingOnlyUntilTheNextHeartbeat) {
+    const std::string scenario =
+        "cluster brokers 1 controllers 1 broker.heartbeat.interval.ms=200\ntopic t\n"
+        "at 1s refuse-connects b1 for 300ms\nat 1010ms reset b1 | c1\nend at 4s\n";
+    const auto fence = [](World& world) {
+        auto& program = dynamic_cast<BrokerProgram&>(*world.program(*world.find_node("c1")));
+        metadata::Service& service = *program.metadata();
+        const NodeId broker = *world.find_node("b1");
+        service.ask(metadata::FenceBroker{broker, service.image()->find_broker(broker)->epoch},
+                    [](const metadata::Response&) {});
+    };
+    const auto objects = HasSubstr("is fenced after a silence");
+
+    EXPECT_THAT(report_with(scenario, 1020, fence), testing::Not(objects));
+    EXPECT_THAT(report_with(scenario, 3000, fence), objects);
+}
+
+TEST(LimitsOfExcusesTest, AnErrorOfTheDiskExcusesChoresOnlyUntilTheNextStart) {
+    const auto leave_file = [](World& world) {
+        put_file(world, "b1", "data/t-0/00000000000000000000.index.deleted", "");
+    };
+
+    EXPECT_THAT(report_with("cluster brokers 1 controllers 1\ntopic t file.delete.delay.ms=100\n"
+                            "load p produce t rate 20/s\nat 1s full-disk b1 after 0 for 1s\n"
+                            "at 2s crash b1 for 1s\nend at 4s\n",
+                            3500,
+                            leave_file),
+                HasSubstr(".index.deleted is not removed"));
+}
+
 TEST(LimitsOfExcusesTest, OnlySeveralStepsThatEndWithARecoveringLeaderHideAnUncleanElection) {
     const auto hides = [](std::int32_t step_count, std::int32_t leader_epoch, bool recovers) {
         const metadata::Image image;
