@@ -108,6 +108,7 @@ void Replica::opened(Expected<storage::Loaded, IoError> loaded) {
         log_.on_damage([this] { log_damaged(); });
         if (setup_.high_watermark > log_.log_end() && !log_.is_incomplete())
             report_lost_end(runtime_.trace, log_, *setup_.high_watermark);
+        saved_log_start_ = log_.log_start();
         load_machine();
         if (log_.damage()) listener_.on_damage(*this);
     }
@@ -394,8 +395,7 @@ void Replica::execute(const Effects& effects, Input& input) {
     if (effects.append_replicated) append_replicated(input);
     if (effects.sync && !is_closing_) sync_log();  // close() syncs the log itself
     if (effects.advance_log_start) log_.advance_log_start(*effects.advance_log_start);
-    if (effects.advance_log_start && setup_.settings.flush_messages == 1 && !is_leader())
-        listener_.save_checkpoint(*this, storage::CheckpointKind::log_start, [] {});
+    save_log_start_if_due();
     trace_step(effects);
     trace_transactions(effects, input);
     trace_stable_end(effects);

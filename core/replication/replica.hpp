@@ -238,6 +238,9 @@ public:
 
     void recovery_point_saved(Offset point) { log_.recovery_point_saved(point); }
 
+    // Returns the log start that a follower names in its Fetch, or nothing while it must not fetch.
+    std::optional<Offset> confirmed_log_start() const;
+
     // Returns what goes into the checkpoint of the log start or the high watermark: that offset, or
     // the lower one to which the log is being truncated.
     Offset to_save(Offset offset) const { return cut_at_ && *cut_at_ < offset ? *cut_at_ : offset; }
@@ -287,6 +290,8 @@ private:
     void lower_saved_high_watermark();
     void save_lowered(Offset end, bool lowers_start, UniqueFunction<void()> done);
     void save_clean_end(Offset before, UniqueFunction<void()> done);
+    bool owes_log_start() const;
+    void save_log_start_if_due();
     bool may_change_role() const;
     void configure_log();
     void take_due_role();
@@ -351,8 +356,10 @@ private:
     std::map<RequestToken, Answer<DeleteRecordsReply>> deletes_;
     std::map<std::uint64_t, runtime::IoDone<storage::ReadResult>> reads_;
     std::map<std::uint64_t, runtime::IoDone<storage::Scrubbed>> scrubs_;
-    std::optional<Offset> recovery_point_;     // after a clean close
-    std::optional<Offset> cut_at_;             // while the log is cut below the high watermark
+    std::optional<Offset> recovery_point_;  // after a clean close
+    std::optional<Offset> cut_at_;          // while the log is cut below the high watermark
+    Offset saved_log_start_{0};             // a restart would find at least this one
+    bool is_saving_log_start_ = false;
     std::optional<storage::History> history_;  // during start_from_store()
     std::array<runtime::Timer, 3> timers_;
     std::optional<LeaderEpoch> forgotten_epoch_;  // the controllers have gone back from it

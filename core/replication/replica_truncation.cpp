@@ -5,9 +5,39 @@
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/tiered.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::replication {
+
+// A Fetch also confirms the log start, and the leader then answers DeleteRecords. If this replica
+// crashed before it had saved that start, and were elected, the deleted records would be back. As
+// in Kafka, that is accepted unless every record is synced. The scenario
+// `deletion-confirmed-before-it-is-saved` checks it.
+bool Replica::owes_log_start() const {
+    return setup_.settings.flush_messages == 1 && state()->role == Role::follower &&
+           state()->log_start > saved_log_start_;
+}
+
+// An empty log waits, because its leader recognizes it by its start (may_skip_new_records).
+std::optional<Offset> Replica::confirmed_log_start() const {
+    if (!owes_log_start()) return state()->log_start;
+    if (state()->log_start == state()->log_end) return std::nullopt;
+    return saved_log_start_;
+}
+
+void Replica::save_log_start_if_due() {
+    saved_log_start_ = std::min(saved_log_start_, state()->log_start);
+    if (!owes_log_start() || is_saving_log_start_ || state()->is_truncating) return;
+    is_saving_log_start_ = true;
+    auto saved = [this, start = state()->log_start] {
+        is_saving_log_start_ = false;
+        saved_log_start_ = start;
+        save_log_start_if_due();
+        listener_.on_following(*this);
+    };
+    listener_.save_checkpoint(*this, storage::CheckpointKind::log_start, gate_.wrap(saved));
+}
 
 // Lower offsets are saved before the truncation. Suppose that both checkpoints say 20, and after an
 // unclean election this log is cut to 10 and refilled. After a crash, the old high watermark would

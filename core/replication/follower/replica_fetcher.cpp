@@ -138,12 +138,14 @@ std::optional<ReplicaFetcher::Position> ReplicaFetcher::position_of(const Partit
     if (replica->disk_refusal(DiskWriter::follower, 0)) return std::nullopt;
     // Nor must one that may give up the records which it would confirm (may_be_taken_back).
     if (replica->damage_state().is_withdrawn) return std::nullopt;
+    const std::optional<Offset> log_start = replica->confirmed_log_start();
+    if (!log_start) return std::nullopt;
     const Instant now = runtime_.clock.now();
     if (services_.throttle.free_at(now) > now && is_slowed(*replica)) {
         wake_at(services_.throttle.free_at(now));
         return std::nullopt;
     }
-    return Position{next_request(*state), last_fetched_epoch(*state), state->log_start};
+    return Position{next_request(*state), last_fetched_epoch(*state), *log_start};
 }
 
 // True if the partition is throttled, and this replica is not in sync.
