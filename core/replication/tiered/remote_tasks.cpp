@@ -17,8 +17,6 @@ namespace glasslog::replication {
 namespace {
 
 constexpr Duration task_warning_interval = Duration::seconds(30);
-constexpr const char* lacks_segments =
-    "it lacks segments that the store has; run glasslog storage rebuild";
 
 bool may_have_remote_segments(const Replica& replica) {
     return replica.settings().is_tiered || replica.settings().deletes_on_disable;
@@ -269,10 +267,13 @@ void RemoteTasks::judge_stored(const PartitionId& id,
                                     gate_.wrap(then_continue(id, "finish a copy")));
         }
     }
-    if (has_unlisted)
+    if (has_unlisted) {
+        runtime::count(runtime_, runtime::Counter::unlisted_segments);
         warn(id,
              "serve its oldest records",
-             {.subject = std::string(remote_log_metadata_topic), .detail = lacks_segments});
+             {.subject = std::string(remote_log_metadata_topic),
+              .detail = "it lacks segments that the store has; run glasslog storage rebuild"});
+    }
     // The log start cannot skip a hole between two segments.
     task.keeps_log_start = has_unlisted || first <= replica->log().log_start();
     if (!task.keeps_log_start) task.empty_below = first;
@@ -362,8 +363,6 @@ RemoteTasks::Done RemoteTasks::then_continue(const PartitionId& id, const char* 
 
 void RemoteTasks::warn(const PartitionId& id, const char* action, const IoError& error) {
     const Instant now = runtime_.clock.now();
-    if (error.detail == lacks_segments)
-        runtime::count(runtime_, runtime::Counter::unlisted_segments);
     // An error about a topic is not the store's. Each restart of a broker causes some.
     const metadata::Topic* const topic = replicas_.image()->find_topic(id.topic);
     if (error.subject != remote_log_metadata_topic &&
