@@ -31,14 +31,23 @@ Offset fork_of(const LogReport& earlier, const LogReport& later) {
     return no_offset;
 }
 
+enum class Branch : std::uint8_t { live, dead, undecided };
+
 // A leader commits the records of earlier epochs without appending any, so the latest epoch in a
 // log can be that of a deposed leader. Suppose that A and B have r from epoch 3 at offset 10. C
 // leads in epoch 4 without r, appends s there, and fails. B leads in epoch 5, and commits r. If C
-// were elected for its epoch, r would be lost. So where logs fork, the high watermarks show which
-// branch was committed; failing that, the last leader and the number of replicas on each side do.
-bool is_dead_branch(const LogReport& branch, const LogComparison& comparison) {
+// were elected for its epoch, r would be lost. That needs a leader after the branch's last epoch.
+// So where logs fork, the epochs or the high watermarks show which branch was committed; failing
+// that, the last leader and the number of witnesses on each side do.
+//
+// A majority of any replicas proves nothing. If A and B were merely down, and D has committed s
+// with C and then lost it, the logs look the same.
+Branch judge_branch(const LogReport& branch, const LogComparison& comparison) {
+    if (branch.epochs.empty() || branch.epochs.back().epoch + 1 == branch.leader_epoch)
+        return Branch::live;
     std::int64_t votes = 0;
     bool is_known_committed = false;
+    bool is_rival_committed = false;
     bool has_leader_against = false;
     LeaderEpoch rival_epoch = no_leader_epoch;
     const auto may_vote = [&](const ReportedLog& one) {
@@ -48,17 +57,21 @@ bool is_dead_branch(const LogReport& branch, const LogComparison& comparison) {
         const Offset fork = fork_of(one.log, branch);
         if (fork == no_offset || one.log.condition != LogCondition::complete) continue;
         is_known_committed |= branch.high_watermark > fork && one.log.high_watermark <= fork;
+        is_rival_committed |= one.log.high_watermark > fork && branch.high_watermark <= fork;
         has_leader_against |= one.node == comparison.last_leader;
         rival_epoch = std::max(rival_epoch, one.log.epochs.back().epoch);
         if (may_vote(one)) --votes;
     }
-    if (rival_epoch == no_leader_epoch || is_known_committed) return false;
+    if (rival_epoch == no_leader_epoch || is_known_committed) return Branch::live;
     for (const ReportedLog& one : comparison.logs) {
         if (one.log.epochs.empty() || one.log.epochs.back().epoch <= rival_epoch) continue;
-        if (one.node == comparison.last_leader) return false;
+        if (one.node == comparison.last_leader) return Branch::live;
         if (may_vote(one)) ++votes;
     }
-    return votes < 0 || (votes == 0 && has_leader_against);
+    if (votes > 0 || (votes == 0 && !has_leader_against)) return Branch::live;
+    const bool is_proven =
+        has_leader_against || is_rival_committed || !comparison.witnesses.empty();
+    return is_proven ? Branch::dead : Branch::undecided;
 }
 
 // Among equal logs, one that can lead comes first, and then the last leader.
@@ -72,7 +85,8 @@ const ReportedLog* best_log(const LogComparison& comparison, bool must_be_accept
         for (const ReportedLog& one : comparison.logs) {
             if (one.log.epochs.empty() == has_epochs || (must_be_acceptable && !one.is_acceptable))
                 continue;
-            if (one.log.condition != LogCondition::complete || is_dead_branch(one.log, comparison))
+            if (one.log.condition != LogCondition::complete ||
+                judge_branch(one.log, comparison) == Branch::dead)
                 continue;
             if (best == nullptr || is_longer_log(one.log, best->log) ||
                 (!is_longer_log(best->log, one.log) && rank(one) > rank(*best)))
@@ -131,6 +145,7 @@ bool can_compare_logs(const Image& image, const PartitionState& partition) {
 NodeId most_complete(const LogComparison& comparison) {
     const ReportedLog* const best = best_log(comparison, false);
     if (best == nullptr || !best->is_acceptable || !has_heard_enough(comparison)) return no_node;
+    if (judge_branch(best->log, comparison) == Branch::undecided) return no_node;
     return awaits_damaged_log(comparison, best->log) ? no_node : best->node;
 }
 

@@ -57,6 +57,33 @@ TEST(MostCompleteTest, PassesOverALastLeaderThatWasRolledBackToAnOldBranch) {
     EXPECT_EQ(winner_of({log_of(1, {{3, 0}}, 30, 10), log_of(2, later, 20, 15)}, 1), 2);
 }
 
+// 1 and 2 have an old branch, 3 has a later one, and the last leader 4 has lost its end.
+std::vector<ReportedLog> forked_logs(int present_epoch, int old_high_watermark = 10) {
+    std::vector<ReportedLog> logs{log_of(1, {{3, 0}}, 12, old_high_watermark),
+                                  log_of(2, {{3, 0}}, 12, 10),
+                                  log_of(3, {{3, 0}, {4, 10}}, 15, 10),
+                                  log_of(4, {{3, 0}}, 8, 8)};
+    for (ReportedLog& one : logs)
+        one.log.leader_epoch = LeaderEpoch(present_epoch);
+    return logs;
+}
+
+TEST(MostCompleteTest, NoMajorityOutvotesTheBranchOfTheLastEpochWithALeader) {
+    EXPECT_EQ(winner_of(forked_logs(5), 4), 3);
+}
+
+TEST(MostCompleteTest, LeavesAForkToTheOperatorIfNothingShowsWhichBranchWasCommitted) {
+    LogComparison comparison{.logs = forked_logs(7), .last_leader = NodeId(4)};
+    EXPECT_EQ(most_complete(comparison), no_node);
+    EXPECT_EQ(longest_available(comparison), NodeId(3));
+
+    EXPECT_EQ(winner_of(forked_logs(7, 12), 4), 1);
+    comparison.witnesses = {NodeId(2), NodeId(4)};
+    EXPECT_EQ(most_complete(comparison), NodeId(1));
+    comparison.witnesses = {NodeId(3), NodeId(4)};
+    EXPECT_EQ(most_complete(comparison), NodeId(3));
+}
+
 TEST(MostCompleteTest, WaitsForADamagedLogOnlyWhileItMayHaveCommittedRecords) {
     const ReportedLog intact = log_of(2, {{0, 0}}, 9);
     const ReportedLog longer = damaged(log_of(1, {{0, 0}}, 12, 9));
