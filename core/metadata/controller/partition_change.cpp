@@ -303,8 +303,7 @@ bool may_raise_min_isr(const Image& before, const Record& record) {
 // Returns the minimum on which the ELR of a topic relies. Without the feature, nothing is eligible,
 // as with a minimum of 1.
 std::int64_t elr_min_isr(const ConfigLayers& layers, const std::string& topic) {
-    const auto level = layers.image.features.find(std::string(elr_version));
-    if (level == layers.image.features.end() || level->second == 0) return 1;
+    if (finalized_level(layers.image, elr_version) == 0) return 1;
     return topic_value(layers, topic, settings::min_insync_replicas);
 }
 

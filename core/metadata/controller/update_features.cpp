@@ -97,8 +97,7 @@ bool has_empty_isr(const Image& image) {
 }  // namespace
 
 bool Controller::has_elr() const {
-    const auto at = image_.features.find(std::string(elr_version));
-    return at != image_.features.end() && at->second > 0;
+    return finalized_level(image_, elr_version) > 0;
 }
 
 std::optional<std::string> Controller::level_complaint(const Update& update) const {
@@ -106,8 +105,7 @@ std::optional<std::string> Controller::level_complaint(const Update& update) con
     if (!is_type(type_of(update))) return "unknown upgrade type";
     if (level < 0) return "the version must not be negative";
     if (auto complaint = support_complaint(image_, update)) return complaint;
-    const auto at = image_.features.find(update.feature);
-    const std::int16_t present = at == image_.features.end() ? std::int16_t{0} : at->second;
+    const std::int16_t present = finalized_level(image_, update.feature);
     const bool is_upgrade = type_of(update) == FeatureUpgradeType::upgrade;
     if (level == present) return std::nullopt;
     if (level > present) {
@@ -181,8 +179,7 @@ Response Controller::decide(const UpdateFeatures& request, const Moment& /*at*/,
         }
     }
     for (const auto& [name, update] : updates) {
-        const auto at = image_.features.find(name);
-        const std::int16_t present = at == image_.features.end() ? std::int16_t{0} : at->second;
+        const std::int16_t present = finalized_level(image_, name);
         if (request.version < protocol::Version(2)) {
             response.results.emplace_back();
             response.results.back().feature = name;

@@ -218,9 +218,7 @@ private:
     }
 
     std::int16_t kraft_version_now() {
-        const auto& features = shard_.machine()->image().features;
-        const auto at = features.find(std::string(kraft_version));
-        return at == features.end() ? std::int16_t{0} : at->second;
+        return finalized_level(shard_.machine()->image(), kraft_version);
     }
 
     // The quorum raises kraft.version, if the whole request is valid. Other updates of the request

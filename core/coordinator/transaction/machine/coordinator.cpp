@@ -95,8 +95,7 @@ std::int64_t bytes_of(const std::string& id, const Transaction& stored) {
 }
 
 std::int16_t feature_level(const metadata::Image& image) {
-    const auto level = image.features.find(std::string(metadata::transaction_version));
-    return level == image.features.end() ? std::int16_t{0} : level->second;
+    return metadata::finalized_level(image, metadata::transaction_version);
 }
 
 // A loaded decision is treated like a new one: it waits for the commit, and then all its markers
