@@ -4,18 +4,10 @@
 #include "core/trace/limits.hpp"
 #include "core/trace/log.hpp"
 
-#include <set>
 #include <utility>
 
 namespace glasslog::coordinator {
 namespace {
-
-bool may_need_member_id(const Request& request) {
-    const auto* beat = std::get_if<protocol::ConsumerGroupHeartbeatRequest>(&request.body);
-    const auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body);
-    return (beat != nullptr && beat->member_id.empty()) ||
-           (join != nullptr && join->member_id.empty());
-}
 
 // Frees the memory of a request of this type. An assignment would keep the buffers of strings.
 template <typename Body>
@@ -52,22 +44,6 @@ std::optional<std::string> log_line_of(const GroupEvent& event) {
                        for_log(changed->reason));
 }
 
-// The members of a classic group live in memory, so a refused write does not bring one back.
-// `restored` lists the members that the group has after the roll-back.
-std::vector<GroupEvent> lasting_removals(std::vector<GroupEvent> refused,
-                                         const std::vector<GroupEvent>& restored) {
-    std::set<std::string_view> members;
-    for (const GroupEvent& event : restored) {
-        if (const auto* joined = std::get_if<trace::kinds::MemberJoined>(&event))
-            members.insert(joined->member);
-    }
-    std::erase_if(refused, [&](const GroupEvent& event) {
-        const auto* const removed = std::get_if<trace::kinds::MemberRemoved>(&event);
-        return removed == nullptr || members.contains(removed->member);
-    });
-    return refused;
-}
-
 }  // namespace
 
 shard::ShardOptions GroupShard::shard_options(const Surroundings& surroundings) {
@@ -93,9 +69,8 @@ GroupShard::Decision GroupShard::begin(Instant) {
 
 GroupShard::Decision GroupShard::handle(Request& request, Token token, Instant now, Offset) {
     Context input = context(now);
-    if (may_need_member_id(request)) {
+    if (may_need_member_id(request))
         input.random = surroundings_.runtime.random.draw_uuid("uuid", "member");
-    }
     Outcome outcome = coordinator_.handle(request, token, input);
     if (outcome.has_hit_limit)
         trace::note_hit(surroundings_.runtime, trace::Limit::group_memory, request.client.tenant);
@@ -130,10 +105,7 @@ void GroupShard::replay(const Batch&, const shard::Appended&) {
 GroupShard::Decision GroupShard::roll_back(Instant now) {
     if (std::exchange(marker_, std::nullopt)) return {.wake_at = coordinator_.wake_at()};
     const Context input = context(now);
-    Outcome outcome = coordinator_.roll_back(input);
-    events_ = lasting_removals(std::move(events_), outcome.events);
-    emit_events();
-    return decide(std::move(outcome), input);
+    return decide(coordinator_.roll_back(input, std::move(events_)), input);
 }
 
 // Clients search for the coordinator again after NOT_COORDINATOR and COORDINATOR_NOT_AVAILABLE.

@@ -30,6 +30,22 @@ void charge(Step& step, TenantLedger& memory) {
     memory.add(step.group.tenant, bytes);
 }
 
+// The members of a classic group live in memory, so a refused write does not bring one back.
+// `restored` lists the members that the group has after the roll-back.
+std::vector<GroupEvent> lasting_removals(std::vector<GroupEvent> refused,
+                                         const std::vector<GroupEvent>& restored) {
+    std::set<std::string_view> members;
+    for (const GroupEvent& event : restored) {
+        if (const auto* joined = std::get_if<trace::kinds::MemberJoined>(&event))
+            members.insert(joined->member);
+    }
+    std::erase_if(refused, [&](const GroupEvent& event) {
+        const auto* const removed = std::get_if<trace::kinds::MemberRemoved>(&event);
+        return removed == nullptr || members.contains(removed->member);
+    });
+    return refused;
+}
+
 bool has_only_offsets(const std::vector<Record>& records) {
     return std::ranges::all_of(records, [](const Record& record) {
         return std::holds_alternative<OffsetRecord>(record) ||
@@ -59,6 +75,13 @@ void resume(Step& step) {
 }
 
 }  // namespace
+
+bool may_need_member_id(const Request& request) {
+    const auto* beat = std::get_if<protocol::ConsumerGroupHeartbeatRequest>(&request.body);
+    const auto* join = std::get_if<protocol::JoinGroupRequest>(&request.body);
+    return (beat != nullptr && beat->member_id.empty()) ||
+           (join != nullptr && join->member_id.empty());
+}
 
 // -------------------------------------------------------------------------------------------- Step
 
@@ -278,7 +301,7 @@ Outcome Coordinator::on_timer(const Context& context) {
 // after a fail-over the older offset again. No other step comes between the refusal and the undo,
 // so nobody has seen the change. The tests compare the state with the log after every step
 // (`state-is-the-log`).
-Outcome Coordinator::roll_back(const Context& context) {
+Outcome Coordinator::roll_back(const Context& context, std::vector<GroupEvent> refused) {
     Step step = begin_step(last_group_, context);
     for (auto record = undo_.rbegin(); record != undo_.rend(); ++record)
         step.group.stored.apply(*record);
@@ -302,7 +325,10 @@ Outcome Coordinator::roll_back(const Context& context) {
     step.group.timers.cancel({TimerKind::deleted_topics});
     step.set_timer({TimerKind::retention}, retention_retry);
     CHECK(step.outcome.records.empty());
-    return finish_step(step);
+    Outcome outcome = finish_step(step);
+    const std::vector<GroupEvent> lasting = lasting_removals(std::move(refused), outcome.events);
+    outcome.events.insert(outcome.events.begin(), lasting.begin(), lasting.end());
+    return outcome;
 }
 
 void Coordinator::on_topics_deleted(Instant now) {

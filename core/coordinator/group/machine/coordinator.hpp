@@ -96,6 +96,9 @@ struct State {
 
 struct Step;
 
+// True if handling the request may use Context::random.
+bool may_need_member_id(const Request& request);
+
 class Coordinator {
 public:
     explicit Coordinator(Options options) : options_(std::move(options)) {}
@@ -119,8 +122,9 @@ public:
     Outcome on_timer(const Context& context);
 
     // Undoes the records of the last step, whose replies must be replaced by errors. A classic
-    // group begins a rebalance. Returns no records.
-    Outcome roll_back(const Context& context);
+    // group begins a rebalance. Returns no records, and first those of the `refused` events of that
+    // step which stay true.
+    Outcome roll_back(const Context& context, std::vector<GroupEvent> refused = {});
 
     // Makes the next calls of on_timer() delete the offsets of topics that no longer exist.
     void on_topics_deleted(Instant now);

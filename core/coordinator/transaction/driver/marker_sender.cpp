@@ -129,7 +129,9 @@ void MarkerSender::flush(NodeId broker) {
     }
     if (request.markers.empty()) return;
     // Before transaction.version 2, a late copy can end the next transaction, as in Kafka.
-    const auto has_own_epoch = [](const auto& marker) { return marker.transaction_version >= 2; };
+    const auto has_own_epoch = [](const auto& marker) {
+        return marker.transaction_version >= transaction::epoch_bump_version;
+    };
     if (std::ranges::all_of(request.markers, has_own_epoch))
         channel_.allow_late_copy(*image_, broker, request);
     channel_.send(*image_, broker, std::move(request), {}, gate_.wrap([this, broker](auto reply) {

@@ -191,10 +191,6 @@ TransactionShard::Decision TransactionShard::decide(std::optional<transaction::R
                                                     const transaction::Context& input) {
     if (!record) return {.wake_at = coordinator_.wake_at()};
     proposed_ = std::move(*record);
-    // Compaction keeps only the last record, which is often the coordinator's own.
-    const auto& entries = coordinator_.state().entries;
-    if (proposed_.tenant.empty() && entries.contains(proposed_.id))
-        proposed_.tenant = entries.at(proposed_.id).tenant;
     const std::int16_t level = transaction::feature_level(input.image);
     return {.batches = {{transaction::encode_batch(proposed_, level, input.wall)}},
             .wake_at = input.now};

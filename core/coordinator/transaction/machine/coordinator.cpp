@@ -147,7 +147,12 @@ std::optional<Record> Coordinator::on_timer(const Context& context) {
     const std::optional<std::string> id = state_.timers.take_due(context.now);
     if (!id) return std::nullopt;
     state_.timers.set(*id, context.now + timer_retry);
-    return decide_on_timer({options_, context, *id, &state_.entries.at(*id)});
+    const Entry& entry = state_.entries.at(*id);
+    Record record = decide_on_timer({options_, context, *id, &entry});
+    // Compaction keeps only the last record of an id, so the coordinator's own name the tenant,
+    // too.
+    record.tenant = entry.tenant;
+    return record;
 }
 
 // Only as much is evicted as new ids take. Open transactions can keep the memory above the limit,
