@@ -2,21 +2,10 @@
 
 namespace glasslog::replication {
 
-void Agenda::add_at(const PartitionId& id, WallTime when) {
-    const auto [at, is_new] = by_id_.try_emplace(id, when);
-    if (!is_new && at->second <= when) return;
-    by_time_.erase({std::exchange(at->second, when), id});
-    by_time_.emplace(when, id);
-}
-
-std::set<PartitionId> Agenda::take_due(WallTime now) {
+std::set<PartitionId> take_all_due(Agenda& agenda, WallTime now) {
     std::set<PartitionId> due;
-    while (has_due(now)) {
-        const PartitionId id = by_time_.begin()->second;
-        by_time_.erase(by_time_.begin());
-        by_id_.erase(id);
-        due.insert(id);
-    }
+    while (const auto id = agenda.take_due(now))
+        due.insert(*id);
     return due;
 }
 

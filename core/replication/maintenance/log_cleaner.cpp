@@ -78,7 +78,7 @@ bool LogCleaner::can_become_due(const Replica& replica) {
 
 void LogCleaner::notice(const Replica& replica) {
     if (is_stopped_ || !(agenda_.contains(replica.id()) || can_become_due(replica))) return;
-    agenda_.add(replica.id());
+    agenda_.set_if_earlier(replica.id(), next_pass);
     if (!is_running_) arm();
 }
 
@@ -160,14 +160,14 @@ void LogCleaner::compact_dirtiest() {
     const WallTime now = hooks_.read_clock();
     limits_ = limits_of(layers(), runtime_.reactor_count);
     std::multimap<std::uint32_t, PartitionId, std::greater<>> by_need;
-    for (const PartitionId& id : agenda_.take_due(now)) {
+    for (const PartitionId& id : take_all_due(agenda_, now)) {
         const Replica* const replica = replicas_.find(id);
         if (replica == nullptr || !can_become_due(*replica)) continue;
         const auto need = replica->log().compaction_need(request_for(*replica, now));
         if (need || replica->is_flushing() || replica->state()->is_truncating) {
-            agenda_.add(id);
+            agenda_.set_if_earlier(id, next_pass);
         } else {
-            agenda_.add_at(id, due_time(*replica, now));
+            agenda_.set_if_earlier(id, due_time(*replica, now));
         }
         if (need && is_enabled && !resting_.contains(id)) by_need.emplace(*need, id);
     }

@@ -82,7 +82,7 @@ void LogMaintenance::notice(const Replica& replica) {
 
 void LogMaintenance::mark_changed(const PartitionId& id) {
     is_outdated_.fill(true);
-    agenda_.add(id);
+    agenda_.set_if_earlier(id, next_pass);
 }
 
 Duration LogMaintenance::interval_of(CheckpointKind kind) const {
@@ -276,7 +276,7 @@ void LogMaintenance::arm_retention() {
 void LogMaintenance::begin_pass() {
     retention_timer_.cancel();
     const WallTime now = read_clock();
-    to_clean_ = agenda_.take_due(now);
+    to_clean_ = take_all_due(agenda_, now);
     clean_next(now);
 }
 
@@ -289,7 +289,7 @@ void LogMaintenance::adapt_to_disks() {
     const Replica* const visited = visited_ ? replicas_.find(*visited_) : nullptr;
     if (visited != nullptr && is_stalled(*visited)) {
         visit_gate_.close();
-        agenda_.add(*std::exchange(visited_, std::nullopt));
+        agenda_.set_if_earlier(*std::exchange(visited_, std::nullopt), next_pass);
         return clean_next(read_clock());
     }
     const auto& conditions = options_.guard->news().directories;
@@ -319,7 +319,7 @@ void LogMaintenance::clean_next(WallTime now) {
         Replica* const replica = replicas_.find(id);
         if (replica == nullptr) continue;
         if (is_stalled(*replica)) {
-            agenda_.add(id);
+            agenda_.set_if_earlier(id, next_pass);
             continue;
         }
         replica->expire_producers(now);
@@ -363,7 +363,7 @@ void LogMaintenance::plan_visit(const Replica& replica, WallTime now) {
         const storage::RetentionInput input{time, stored.log_start(), state->high_watermark};
         return storage::judge_retention(stored.config().retention, segments, input).count() > 0;
     };
-    agenda_.add_at(replica.id(), first_due_time(now, is_due));
+    agenda_.set_if_earlier(replica.id(), first_due_time(now, is_due));
 }
 
 }  // namespace glasslog::replication

@@ -4,7 +4,7 @@
 // `stored`. A classic group is in `classic`, and only the result of each rebalance is stored. A
 // group that has only offsets is an empty classic group.
 
-#include "core/coordinator/group/machine/deadlines.hpp"
+#include "core/base/deadlines.hpp"
 #include "core/coordinator/group/machine/stored_group.hpp"
 #include "core/coordinator/group/machine/topology.hpp"
 

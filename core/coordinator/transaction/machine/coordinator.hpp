@@ -26,8 +26,8 @@
 //
 // Sources: KIP-98, KIP-360, KIP-664, KIP-890; docs/explanation/transactions.md.
 
+#include "core/base/deadlines.hpp"
 #include "core/base/tenants.hpp"
-#include "core/coordinator/group/machine/deadlines.hpp"
 #include "core/coordinator/transaction/machine/options.hpp"
 #include "core/coordinator/transaction/machine/requests.hpp"
 #include "core/metadata/image/image.hpp"
