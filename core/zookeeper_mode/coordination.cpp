@@ -5,6 +5,7 @@
 #include "core/trace/log.hpp"
 #include "core/trace/marks.hpp"
 #include "core/zookeeper_mode/active_controller.hpp"
+#include "core/zookeeper_mode/command_fence.hpp"
 #include "core/zookeeper_mode/first_contact.hpp"
 #include "core/zookeeper_mode/metadata_cache.hpp"
 
@@ -242,27 +243,12 @@ private:
 
     // --- fencing
 
-    struct Sender {
-        NodeId controller;
-        std::int32_t controller_epoch = 0;
-        BrokerEpoch broker_epoch;  // this broker's, as the controller has read it
-    };
-
-    WireError refusal(std::string what, const Sender& sender) {
-        // The request was meant for an earlier registration (KIP-380). A late StopReplica from this
-        // broker's last shutdown would stop the replicas that it has just started. Each
-        // registration has a higher epoch than the last, so that request has a lower one. take()
-        // asserts it.
-        if (sender.broker_epoch != no_broker_epoch && sender.broker_epoch < self_.epoch)
-            return WireError::stale_broker_epoch;
-        // ZooKeeper cannot fence requests that are on their way. Suppose that controller 1 begins
-        // to delete topic t and is paused. Controller 2 completes the deletion, and t is created
-        // again. When controller 1 wakes up, its StopReplica would delete the new topic's log. But
-        // controller 2 has sent requests here to create that log, so this broker knows the higher
-        // epoch. The property `controller-fencing` checks it.
-        const std::int32_t newest = newest_controller_epoch_;
-        const bool is_accepted = sender.controller_epoch >= newest ||
-                                 options_.rules.controller_epoch == ControllerEpochRule::ignored;
+    WireError refusal(std::string what, const CommandSender& sender) {
+        using enum CommandFence::Verdict;
+        const std::int32_t newest = fence_.newest_epoch();
+        const CommandFence::Verdict verdict = fence_.judge(sender, self_.epoch);
+        if (verdict == stale_broker_epoch) return WireError::stale_broker_epoch;
+        const bool is_accepted = verdict != stale_controller_epoch;
         trace::emit(runtime_.trace,
                     trace::kinds::TokenChecked{what,
                                                sender.controller.value(),
@@ -279,10 +265,7 @@ private:
                             newest));
             return WireError::stale_controller_epoch;
         }
-        if (sender.controller_epoch > newest) {
-            newest_controller_epoch_ = sender.controller_epoch;
-            drop_deleted_topics();
-        }
+        if (verdict == new_controller) drop_deleted_topics();
         return WireError::none;
     }
 
@@ -387,7 +370,7 @@ private:
     TopicIds on_disk_;
     runtime::Task loaded_;
     std::optional<MetadataCache> cache_;
-    std::int32_t newest_controller_epoch_ = 0;
+    CommandFence fence_{options_.rules.controller_epoch};
     bool is_image_due_ = false;
     bool are_logs_proven_ = false;
 
