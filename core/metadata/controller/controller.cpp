@@ -110,7 +110,6 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
     // A user's request must fit one batch, which is atomic. Below metadata.version 3.6-IV1 there
     // are no transactions, so a crash between two batches could leave a topic with only some of its
     // partitions. At later levels the limit only bounds the work of one request, as in Kafka.
-    // ControllerShard::handle() also limits its bytes.
     if (is_user_operation(request) && decision.records.size() > options_.records_per_request_max) {
         decision.records.clear();
         response = refuse_all(request,
@@ -119,8 +118,12 @@ Decision Controller::handle(const Request& request, RequestToken token, const Mo
                                           options_.records_per_request_max));
     }
     if (is_validation(request)) decision.records.clear();
-    // These do not count towards the limit, or a large cluster could never raise its minimum.
+    // Fences may fill many batches, or a large cluster could never raise its minimum. That is
+    // atomic, because the ELR needs a metadata.version that has transactions.
+    const std::size_t asked_count = decision.records.size();
     add_min_isr_fences(cluster_layers(), decision.records);
+    decision.must_fit_one_batch =
+        is_user_operation(request) && decision.records.size() == asked_count;
     decision.replies.push_back({token, std::move(response)});
     if (!decision.records.empty()) soft_.no_op_at = at.now + options_.no_op_interval;
     decision.wake_at = soft_.next_deadline();

@@ -78,6 +78,7 @@ struct Decision {
     std::vector<Record> records;
     std::vector<Reply> replies;
     Instant wake_at = Instant::never();
+    bool must_fit_one_batch = false;  // otherwise the request is refused as too large
 };
 
 struct ControllerOptions {

@@ -346,9 +346,4 @@ void add_min_isr_fences(const ConfigLayers& before, std::vector<Record>& records
     });
 }
 
-bool is_min_isr_fence(const Record& record) {
-    const auto* change = std::get_if<protocol::PartitionChangeRecord>(&record);
-    return change != nullptr && is_empty(*change);
-}
-
 }  // namespace glasslog::metadata

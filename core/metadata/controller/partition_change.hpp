@@ -71,8 +71,6 @@ std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionR
 // a higher min.insync.replicas from `records` before it changes the ISR again.
 void add_min_isr_fences(const ConfigLayers& before, std::vector<Record>& records);
 
-bool is_min_isr_fence(const Record& record);
-
 constexpr bool is_reassigning(const PartitionState& partition) {
     return !partition.adding_replicas.empty() || !partition.removing_replicas.empty();
 }

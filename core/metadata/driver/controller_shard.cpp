@@ -74,13 +74,11 @@ ControllerShard::Decision ControllerShard::handle(const Request& request,
     metadata::Decision decision = controller_.handle(request, token, {now, log_end});
     observe({image(), image(), &request, &decision, &controller_.soft()});
     const Origin origin = is_user_operation(request) ? Origin::user : Origin::controller;
-    // Fences can fill many batches. The ELR needs a metadata.version that has transactions.
-    const bool has_fences = !decision.records.empty() && is_min_isr_fence(decision.records.back());
     Decision result{batches_for(std::move(decision.records), origin),
                     std::move(decision.replies),
                     decision.wake_at};
     // The controller has limited the number of records, so the batch has too many bytes.
-    if (origin == Origin::user && result.batches.size() > 1 && !has_fences) {
+    if (decision.must_fit_one_batch && result.batches.size() > 1) {
         result.batches.clear();
         result.replies = {{token, refuse(request, shard::Refusal::too_large)}};
     }

@@ -55,7 +55,7 @@ public:
     const Image& image() const { return controller_.state(); }
 
 private:
-    // The records of a user's request must stay in one batch.
+    // The rare path does not split the records of a user's request.
     enum class Origin : std::uint8_t { user, controller };
 
     std::vector<DecisionBatch> batches_for(std::vector<Record> records,
