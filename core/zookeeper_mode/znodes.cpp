@@ -6,6 +6,7 @@
 #include "core/metadata/controller/requests.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/metadata/image/node_sets.hpp"
+#include "core/protocol/security_protocol.hpp"
 
 #include <fmt/format.h>
 
@@ -16,10 +17,6 @@ namespace glasslog::zookeeper::kafka {
 namespace {
 
 using Nodes = std::vector<NodeId>;
-
-// The index is Kafka's number.
-constexpr std::array<std::string_view, 4> security_protocols{
-    "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
 
 // The result has no members if the data is not a JSON object.
 JsonMembers members_of(const Buffer& data) {
@@ -66,9 +63,9 @@ std::optional<metadata::ListenerEndpoint> parse_endpoint(std::string_view text,
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
     const auto port = parse_digits<std::uint16_t>(text.substr(colon + 1));
     const std::string& mapped = protocols.strings.try_emplace(name, name).first->second;
-    const auto known = std::ranges::find(security_protocols, mapped);
-    if (!port || known == security_protocols.end()) return std::nullopt;
-    const auto number = static_cast<std::int16_t>(known - security_protocols.begin());
+    const auto known = protocol::parse_security_protocol(mapped);
+    if (!port || !known) return std::nullopt;
+    const auto number = static_cast<std::int16_t>(*known);
     return metadata::ListenerEndpoint{name, std::string(host), *port, number};
 }
 
@@ -169,7 +166,7 @@ std::string broker_text(const metadata::Broker& broker, WallTime now) {
     std::vector<std::string> endpoints;
     for (const metadata::ListenerEndpoint& one : broker.endpoints) {
         const std::string_view protocol =
-            security_protocols.at(static_cast<std::size_t>(one.security_protocol));
+            protocol::security_protocol_names.at(static_cast<std::size_t>(one.security_protocol));
         protocols.push_back(fmt::format(R"({}:"{}")", json_string(one.name), protocol));
         const bool is_ipv6 = one.host.find(':') != std::string::npos;
         const std::string host = is_ipv6 ? fmt::format("[{}]", one.host) : one.host;

@@ -18,6 +18,11 @@ constexpr std::string_view standard_authorizer =
 constexpr std::string_view zookeeper_authorizers[] = {"kafka.security.authorizer.AclAuthorizer",
                                                       "kafka.security.auth.SimpleAclAuthorizer"};
 
+// A misspelt name such as SASL_TLS counts, too, so that it is refused.
+bool is_named_secure(std::string_view listener) {
+    return listener == "SSL" || listener.starts_with("SASL");
+}
+
 // As in Kafka, a controller listener needs no map while no listener is named after a secure
 // protocol.
 bool is_plaintext_by_default(const Config& config, const std::string& name) {
@@ -26,9 +31,7 @@ bool is_plaintext_by_default(const Config& config, const std::string& name) {
     if (name != config.quorum.listener_name && std::ranges::count(names, name) == 0) return false;
     for (const ListenerAddress& listener : config.listeners)
         names.emplace_back(listener.bind.name);
-    return std::ranges::none_of(names, [](std::string_view one) {
-        return one == "SSL" || one.starts_with("SASL");
-    });
+    return std::ranges::none_of(names, is_named_secure);
 }
 
 // A name that the map lacks may be meant as a secure listener.
@@ -51,19 +54,17 @@ Expected<SecurityProtocol, InputError> read_protocol(const std::string& where,
                           "remove one from listener.security.protocol.map");
         protocol = given;
     }
-    const bool is_protocol = name == "PLAINTEXT" || name == "SSL" || name.starts_with("SASL");
+    const bool is_protocol = name == "PLAINTEXT" || is_named_secure(name);
     if (!protocol && is_protocol) protocol = name;
     if (!protocol && !(map.empty() && is_plaintext_by_default(config, name))) {
         return refuse(
             "has no security protocol",
             fmt::format("add {0}:PLAINTEXT or {0}:SSL to listener.security.protocol.map", name));
     }
-    if (!protocol || protocol == "PLAINTEXT") return SecurityProtocol::plaintext;
-    if (protocol == "SSL") return SecurityProtocol::ssl;
-    if (protocol == "SASL_PLAINTEXT") return SecurityProtocol::sasl_plaintext;
-    if (protocol == "SASL_SSL") return SecurityProtocol::sasl_ssl;
+    if (!protocol) return SecurityProtocol::plaintext;
+    if (const auto known = protocol::parse_security_protocol(*protocol)) return *known;
     return refuse("has the security protocol " + *protocol,
-                  "use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
+                  fmt::format("use {}", protocol::security_protocol_choices));
 }
 
 Expected<void, InputError> read_authorizer(const std::string& where, Config& config) {

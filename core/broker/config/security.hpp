@@ -4,24 +4,13 @@
 // the transport that a Broker gets: cli/node/broker/node_security.
 
 #include "core/broker/config/config.hpp"
+#include "core/protocol/security_protocol.hpp"
 
 namespace glasslog::broker {
 
-// The numbers are Kafka's.
-enum class SecurityProtocol : std::int16_t {
-    plaintext = 0,
-    ssl = 1,
-    sasl_plaintext = 2,
-    sasl_ssl = 3
-};
-
-inline bool has_tls(SecurityProtocol protocol) {
-    return protocol == SecurityProtocol::ssl || protocol == SecurityProtocol::sasl_ssl;
-}
-
-inline bool has_sasl(SecurityProtocol protocol) {
-    return protocol >= SecurityProtocol::sasl_plaintext;
-}
+using protocol::has_sasl;
+using protocol::has_tls;
+using protocol::SecurityProtocol;
 
 // Reads the settings of the authorizer and of delegation tokens, and rejects an unknown protocol.
 // Called by config_from.

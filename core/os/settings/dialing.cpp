@@ -5,6 +5,7 @@
 #include "core/os/process.hpp"
 #include "core/os/settings/java_options.hpp"
 #include "core/os/settings/tls_settings.hpp"
+#include "core/protocol/security_protocol.hpp"
 
 #include <algorithm>
 
@@ -27,19 +28,19 @@ Expected<Dialing, InputError> dialing_of(broker::Properties settings, const std:
     const bool wants_security = std::ranges::any_of(settings, [](const auto& one) {
         return one.first.starts_with("ssl.") || one.first.starts_with("sasl.");
     });
-    const std::string protocol = broker::normal_name(trim(settings["security.protocol"]));
-    const bool has_tls = protocol == "SSL" || protocol == "SASL_SSL";
-    const bool has_sasl = protocol == "SASL_PLAINTEXT" || protocol == "SASL_SSL";
-    if (!has_tls && !has_sasl && protocol != "PLAINTEXT" && (!protocol.empty() || wants_security)) {
+    const std::string named = broker::normal_name(trim(settings["security.protocol"]));
+    const auto chosen = named.empty() && !wants_security ? protocol::SecurityProtocol::plaintext
+                                                         : protocol::parse_security_protocol(named);
+    if (!chosen) {
         return Unexpected{InputError{where,
                                      "security.protocol is not set, or not valid",
-                                     "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
+                                     protocol::security_protocol_choices,
                                      {}}};
     }
     Dialing dialing;
-    if (has_tls)
+    if (protocol::has_tls(*chosen))
         dialing.tls = std::make_shared<const RenewableTls>(TRY(read_client_tls(settings, where)));
-    if (!has_sasl) return dialing;
+    if (!protocol::has_sasl(*chosen)) return dialing;
     TRY(add_jaas_file_to_client(settings));
     dialing.credentials = TRY(read_credentials(settings, where + ": sasl.mechanism"));
     return dialing;
