@@ -46,7 +46,7 @@ std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyTyp
                                 offsets_replication_factor(reactor)};
     }
     if (type == KeyType::share && !reactor.config().zookeeper) {
-        return CoordinatorTopic{coordinator::share::state_topic,
+        return CoordinatorTopic{share_state_topic,
                                 settings::share_coordinator_state_topic_replication_factor.key,
                                 reactor.config().groups.share.state.replication_factor};
     }

@@ -397,7 +397,7 @@ protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
 
 protocol::CreateTopicsRequest::Topic share_topic_to_create(
     const coordinator::ShareStateOptions& options) {
-    return {.name = std::string(coordinator::share::state_topic),
+    return {.name = std::string(share_state_topic),
             .num_partitions = static_cast<std::int32_t>(options.partition_count),
             .replication_factor = static_cast<std::int16_t>(options.replication_factor),
             .configs = {{settings::cleanup_policy.key, "delete"},
@@ -432,8 +432,7 @@ protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
                                                      const std::string& name) {
     const Config& config = reactor.config();
     if (name == transaction_topic) return transaction_topic_to_create(config.transactions.topic);
-    if (name == coordinator::share::state_topic)
-        return share_topic_to_create(config.groups.share.state);
+    if (name == share_state_topic) return share_topic_to_create(config.groups.share.state);
     if (name == remote_log_metadata_topic) return remote_metadata_topic_to_create(reactor);
     if (name != offsets_topic)
         return {.name = name, .num_partitions = -1, .replication_factor = -1};

@@ -366,7 +366,7 @@ void DriftProgram::clean_up() {
 // No group coordinator knows this state.
 void DriftProgram::use_share_state() {
     const coordinator::share::ShareKey key{"drifting-state", draw_topic().id, PartitionIndex(0)};
-    if (!choose_broker(coordinator::share::state_topic, key.text()))
+    if (!choose_broker(share_state_topic, key.text()))
         return end_round(protocol::WireError::not_coordinator);
     const auto& [group, topic, index] = key;
     const std::int32_t state_epoch = draw(4);

@@ -43,7 +43,7 @@ StateChannel::~StateChannel() {
 // timeout.
 void StateChannel::apply(metadata::ImagePtr image) {
     const metadata::ImagePtr before = std::exchange(image_, std::move(image));
-    if (image_->find_topic(state_topic) == before->find_topic(state_topic)) return;
+    if (image_->find_topic(share_state_topic) == before->find_topic(share_state_topic)) return;
     std::set<NodeId> former;
     for (const auto& [id, call] : calls_) {
         const auto home = find_state_home(*image_, call.request.key);

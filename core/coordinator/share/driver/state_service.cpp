@@ -7,7 +7,7 @@
 namespace glasslog::coordinator::share {
 
 std::optional<StateHome> find_state_home(const metadata::Image& image, const ShareKey& key) {
-    const metadata::Topic* const topic = image.find_topic(state_topic);
+    const metadata::Topic* const topic = image.find_topic(share_state_topic);
     if (topic == nullptr) return std::nullopt;
     const PartitionIndex index = partition_of(key.text(), topic->partitions.size());
     return StateHome{{topic->id, index}, topic->find(index)->leader};

@@ -32,7 +32,7 @@ public:
         Response response;
     };
 
-    static constexpr std::string_view topic = state_topic;
+    static constexpr std::string_view topic = share_state_topic;
     static shard::ShardOptions shard_options(const Surroundings& surroundings);
 
     explicit StateShard(const Surroundings& surroundings);

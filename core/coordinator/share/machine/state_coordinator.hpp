@@ -32,8 +32,6 @@
 
 namespace glasslog::coordinator::share {
 
-inline constexpr std::string_view state_topic = share_state_topic;
-
 // One partition in a request to the share coordinator. An epoch of -1 is not checked.
 //
 // initialize   sets the start offset and the state epoch; with no_offset it keeps an existing state

@@ -31,7 +31,7 @@ void emit_change(runtime::Trace& sink, const transaction::Record& record) {
                                            .producer_id = no_producer_id,
                                            .producer_epoch = no_producer_epoch,
                                            .state = trace::TransactionPhase::dead,
-                                           .reason = record.reason};
+                                           .reason = record.cause};
     if (record.value) {
         event.producer_id = record.value->producer.id;
         event.producer_epoch = record.value->producer.epoch;
@@ -46,7 +46,7 @@ void count_outcome(const runtime::Runtime& here, const transaction::Record& reco
     if (!record.value || !is_prepared(record.value->phase)) return;
     const bool is_commit = record.value->phase == transaction::Phase::prepare_commit;
     runtime::count(here, is_commit ? committed_transactions : aborted_transactions);
-    if (record.reason == transaction::Cause::timed_out) runtime::count(here, expired_transactions);
+    if (record.cause == transaction::Cause::timed_out) runtime::count(here, expired_transactions);
 }
 
 std::optional<Producer> producer_of(const transaction::Request& request) {
@@ -102,7 +102,7 @@ void TransactionShard::end_load(Offset log_end) {
     for (auto& [id, stored] : std::exchange(loaded_, {})) {
         const transaction::Record record{.id = id,
                                          .value = std::move(stored),
-                                         .reason = transaction::Cause::loaded,
+                                         .cause = transaction::Cause::loaded,
                                          .tenant = std::move(owners[id])};
         coordinator_.load(record, log_end - 1, input);
         emit_change(surroundings_.runtime.trace, record);
@@ -141,9 +141,9 @@ void TransactionShard::replay(const Batch&, const shard::Appended& appended) {
     trace::note_use(surroundings_.runtime,
                     trace::Limit::transaction_memory,
                     {coordinator_.state().memory.total(), surroundings_.options.memory_bytes_max});
-    if (proposed_.reason == transaction::Cause::evicted)
+    if (proposed_.cause == transaction::Cause::evicted)
         trace::note_hit(surroundings_.runtime, trace::Limit::transaction_memory, proposed_.tenant);
-    if (proposed_.reason != transaction::Cause::timed_out) return;
+    if (proposed_.cause != transaction::Cause::timed_out) return;
     trace::log(surroundings_.runtime.trace,
                trace::LogLevel::info,
                "coordinator",

@@ -159,7 +159,7 @@ std::optional<Record> Coordinator::on_timer(const Context& context) {
 // and would otherwise cost all idle ids.
 void Coordinator::settle_eviction(const Record& record, Instant now) {
     const auto entry = state_.entries.find(record.id);
-    if (record.reason == Cause::evicted) {
+    if (record.cause == Cause::evicted) {
         state_.owed_bytes -= std::min(state_.owed_bytes, bytes_of(record.id, entry->second.stored));
     } else if (record.value && entry == state_.entries.end() &&
                state_.memory.total() >= options_.memory_bytes_max) {

@@ -39,11 +39,11 @@ Producer with_next_epoch(Producer producer, EpochRule rule) {
 // continue with its epoch, it would write the credit and commit that alone (KAFKA-6119). The
 // markers carry the new epoch, so they also fence the producer in the partitions. The property
 // `all-or-nothing` checks it.
-Record fencing_abort(const Step& step, EpochRule rule, Cause reason) {
+Record fencing_abort(const Step& step, EpochRule rule, Cause cause) {
     Transaction next = successor(step, Phase::prepare_abort);
     next.producer = with_next_epoch(next.producer, rule);
     next.client_version = feature_level(step.context.image);
-    return {.id = step.id, .value = std::move(next), .reason = reason};
+    return {.id = step.id, .value = std::move(next), .cause = cause};
 }
 
 // ---------------------------------------------------------------------------------- InitProducerId
@@ -154,7 +154,7 @@ Outcome add(const Step& step, const AddPartitions& request) {
         next.partitions[topic].insert(indexes.begin(), indexes.end());
     next.client_version = request.addition == Addition::by_leader ? epoch_bump_version : 0;
     return {WireError::none,
-            Record{.id = step.id, .value = std::move(next), .reason = Cause::partitions_added}};
+            Record{.id = step.id, .value = std::move(next), .cause = Cause::partitions_added}};
 }
 
 // ------------------------------------------------------------------------------------------ EndTxn
@@ -201,7 +201,7 @@ Outcome prepare(const Step& step, const EndTransaction& request) {
         successor(step, request.commits ? Phase::prepare_commit : Phase::prepare_abort);
     if (step.entry->stored.phase != Phase::ongoing) next.started = step.context.wall;
     next.client_version = request.bumps_epoch ? epoch_bump_version : 0;
-    Record record{.id = step.id, .reason = Cause::ended};
+    Record record{.id = step.id, .cause = Cause::ended};
     // With a new epoch for each transaction, a delayed batch or EndTxn of an aborted transaction is
     // rejected. With the same epoch, it would count as a part of the next one (KIP-890). The
     // invariant `OneEpochPerTransaction` checks it.
@@ -331,7 +331,7 @@ Outcome decide(const Step& step, const EndTransaction& request) {
 Record decide_on_timer(const Step& step) {
     const Transaction& stored = step.entry->stored;
     if (is_prepared(stored.phase)) return completion(step);
-    if (stored.phase != Phase::ongoing) return {.id = step.id, .reason = Cause::expired};
+    if (stored.phase != Phase::ongoing) return {.id = step.id, .cause = Cause::expired};
     Record record = fencing_abort(step, step.options.rules.epoch_at_timeout, Cause::timed_out);
     record.replaced = stored.producer;
     return record;

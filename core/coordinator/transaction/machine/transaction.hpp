@@ -91,7 +91,7 @@ struct Record {
     std::string id;
     std::optional<Transaction> value;  // nullopt if the id has expired
     std::optional<Producer> replaced;  // may obtain the new epoch with InitProducerId (KIP-360)
-    Cause reason = Cause::loaded;
+    Cause cause = Cause::loaded;
     std::string tenant = {};  // if empty, the id keeps the one that it has
 };
 
