@@ -85,7 +85,8 @@ void ClusterCheck::start(runtime::IoDone<void> done) {
 }
 
 void ClusterCheck::watch(UniqueFunction<bool()> has_leader, runtime::IoDone<void> failed) {
-    if (addresses_.empty() || has_found_controller_ || is_only_voter()) return;
+    if (addresses_.empty() || phase_ == Phase::found || is_only_voter()) return;
+    phase_ = Phase::watching;
     has_leader_ = std::move(has_leader);
     done_ = std::move(failed);
     mistakes_.clear();
@@ -166,16 +167,15 @@ void ClusterCheck::begin_round() {
 }
 
 void ClusterCheck::receive(const runtime::Endpoint& at, const Described& response) {
-    if (has_found_controller_) return;
+    if (phase_ == Phase::found) return;
     if (response && response->error_code == protocol::WireError::cluster_authorization_failed) {
-        has_found_controller_ = true;
         trace::log(runtime_.trace,
                    trace::LogLevel::warning,
                    "broker",
                    fmt::format("the controller at {} denies the requests of this node, and logs "
                                "its principal; add that to super.users on all nodes",
                                at.text()));
-        if (!has_leader_) finish(std::nullopt);
+        if (std::exchange(phase_, Phase::found) == Phase::searching) finish(std::nullopt);
         return;
     }
     if (response && response->error_code == protocol::WireError::mismatched_endpoint_type) {
@@ -195,11 +195,12 @@ void ClusterCheck::receive(const runtime::Endpoint& at, const Described& respons
                 : "format an empty directory with --cluster-id "));
     } else if (response && is_only_voter() && !suggests_second_cluster(*response)) {
         if (!first_response_) first_response_ = response;
-    } else if (response && !has_leader_) {
-        has_found_controller_ = true;
+    } else if (response && phase_ == Phase::searching) {
+        phase_ = Phase::found;
         return is_only_voter() ? check_second_cluster(*response) : check_own_id(*response);
     }
-    if (--pending_count_ == 0) has_leader_ ? end_watched_round() : end_round();
+    if (--pending_count_ > 0) return;
+    phase_ == Phase::watching ? end_watched_round() : end_round();
 }
 
 void ClusterCheck::end_round() {

@@ -19,6 +19,7 @@
 #include "core/runtime/gate.hpp"
 #include "core/runtime/runtime.hpp"
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,6 +41,13 @@ public:
     void watch(UniqueFunction<bool()> has_leader, runtime::IoDone<void> failed);
 
 private:
+    // The addresses are asked in rounds, until a controller of this cluster has responded.
+    enum class Phase : std::uint8_t {
+        searching,  // the start waits for the result
+        watching,   // the node has started without one
+        found       // further responses are ignored
+    };
+
     using Described = std::optional<protocol::DescribeClusterResponse>;  // empty: no response
 
     std::string client_port_mistake(const runtime::Endpoint& at) const;
@@ -73,7 +81,7 @@ private:
     std::size_t round_count_ = 0;
     std::size_t pending_count_ = 0;
     std::vector<std::string> mistakes_;  // one for each wrong address in this round
-    bool has_found_controller_ = false;
+    Phase phase_ = Phase::searching;
     // The first response from this cluster. Even the only voter waits for the other nodes.
     Described first_response_;
     UniqueFunction<bool()> has_leader_;  // set by watch()
