@@ -98,9 +98,9 @@ void Replica::truncate_log(const Truncate& how) {
     // and `cut-at-the-log-start` check it. A cut at the high watermark may follow a clean election,
     // so Stepper::drop_uncompared_transactions decides afterwards.
     const bool leaves_only_deleted = how.end > Offset(0) && how.end <= log_.log_start();
+    log_.set_committed_end(state()->high_watermark);
     if (leaves_only_deleted && how.end < state()->high_watermark)
         return log_.restart_at(how.end, std::move(done));
-    log_.set_committed_end(state()->high_watermark);
     log_.truncate_to(how.end, std::move(done));
 }
 

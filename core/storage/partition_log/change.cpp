@@ -230,8 +230,9 @@ void PartitionLog::State::restart_at(Offset start,
     RecoveryPlan plan;
     plan.restart_at = start;
     plan.history = std::move(history);
-    plan.sets_aside = is_incomplete() || (start < segments_.front().base &&
-                                          start < committed_end_ && log_start_ < log_end_);
+    const bool goes_back = start <= log_start_ || start < segments_.front().base;
+    plan.sets_aside =
+        is_incomplete() || (goes_back && start < committed_end_ && log_start_ < log_end_);
     rebuild(std::move(plan), {}, std::move(done));
     log_start_ = start;
     log_end_ = start;

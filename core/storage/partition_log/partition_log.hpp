@@ -193,7 +193,8 @@ public:
     // the remaining records before `done` runs.
     void truncate_to(Offset end, runtime::IoDone<void> done);
 
-    // A later truncate_to() below this offset sets aside what it removes (integrity/set_aside.hpp).
+    // A later truncate_to() or restart_at() that goes back below this offset sets aside what it
+    // removes (integrity/set_aside.hpp).
     void set_committed_end(Offset end);
 
     // Removes all records, durably. The empty log begins at `start`.

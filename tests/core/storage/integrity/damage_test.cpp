@@ -592,5 +592,15 @@ TEST(Truncation, SetsAsideOnlyWhatWasCommitted) {
     EXPECT_EQ(copy.counters().set_aside_bytes, 4 * make_batch(copy.specs[4]).size());
 }
 
+TEST(Truncation, ALogThatBeginsAgainAtItsStartSetsItsCommittedRecordsAside) {
+    Copy copy;
+    const Offset start = copy.log().log_start();
+    copy.log().set_committed_end(copy.log().log_end());
+
+    copy.await<void>([&](auto done) { copy.log().restart_at(start, std::move(done)); });
+
+    EXPECT_GT(copy.counters().set_aside_bytes, 0);
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
