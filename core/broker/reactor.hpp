@@ -260,10 +260,9 @@ private:
     const Config& config_;
     ReactorTable& table_;
     std::size_t fetch_bytes_reserved_ = 0;
-    std::size_t ask_count_ = 0;
+    std::size_t ask_count_ = 0;  // the calls that wait in parked_
     Payer payer_;
     bool serves_light_tenant_ = false;  // it can ask although another has used up the limit
-                                        // the calls that wait in parked_
     std::uint64_t last_wait_ = 0;
     std::unique_ptr<ConsumerSessions> consumer_sessions_;
     std::unique_ptr<ClientQuotas> quotas_;
