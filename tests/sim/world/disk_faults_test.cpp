@@ -3,6 +3,7 @@
 #include "sim/world/world.hpp"
 #include "tests/sim/world/support.hpp"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -160,8 +161,30 @@ TEST_F(DiskFaultTest, AFullDiskCreatesNoFilesOrDirectories) {
     EXPECT_EQ(found, "full full ");
 }
 
-TEST_F(DiskFaultTest, AFileThatCannotBeReadAndAProcessWithoutDescriptorsFailAlone) {
-    const FaultId read = world_.inject(FailRead{node_, "lo"});
+TEST_F(DiskFaultTest, AFileThatCannotBeReadGivesEioUntilItHeals) {
+    runtime::File& file = *dynamic_cast<Script&>(*world_.program(node_)).files.at(0);
+    const auto read = [&] {
+        std::string found;
+        file.read_at(0, 4, [&](Expected<Bytes, IoError> bytes) {
+            found = bytes
+                        ? std::string(as_text(bytes->view()))
+                        : fmt::format("{} {}", word(bytes.error().code), bytes.error().errno_value);
+        });
+        EXPECT_THAT(run(Duration::milliseconds(100)), StartsWith("ok ok ")) << "writes still work";
+        return found;
+    };
+    const FaultId elsewhere = world_.inject(FailRead{node_, "other"});
+    const FaultId here = world_.inject(FailRead{node_, "lo"});
+
+    EXPECT_EQ(read(), "failed 5");
+    world_.heal(here);
+    EXPECT_EQ(read(), "0123");
+
+    EXPECT_EQ(effects(here), 1U);
+    EXPECT_EQ(effects(elsewhere), 0U);
+}
+
+TEST_F(DiskFaultTest, AProcessWithoutDescriptorsKeepsItsOpenFiles) {
     const FaultId open = world_.inject(NoDescriptors{node_});
     std::string found;
     add_script_on_disk_of(node_, [&](runtime::Disk& disk) {
@@ -173,7 +196,6 @@ TEST_F(DiskFaultTest, AFileThatCannotBeReadAndAProcessWithoutDescriptorsFailAlon
     EXPECT_THAT(found, StartsWith("full: ")) << "as on Linux: only one partition goes offline";
     EXPECT_THAT(found, HasSubstr("too many open files"));
     EXPECT_THAT(run(Duration::seconds(1)), StartsWith("ok ok ")) << "the open file still works";
-    EXPECT_EQ(effects(read), 0U);
     EXPECT_EQ(effects(open), 1U);
 }
 
