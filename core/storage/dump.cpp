@@ -5,7 +5,9 @@
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/integrity/checked_copy.hpp"
+#include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/seal.hpp"
+#include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/segment/batch_scan.hpp"
 #include "core/storage/segment/offset_index.hpp"
@@ -113,18 +115,21 @@ void describe_records(const BatchView& batch, LineSink& out) {
     if (records.error()) out("| broken record: " + records.error()->text());
 }
 
+bool is_offset_checkpoint(std::string_view name) {
+    return name.ends_with("-offset-checkpoint") || name == new_partitions_name;
+}
+
 std::optional<DecodeError> text_file_error(std::string_view name, ByteView bytes) {
     std::optional<DecodeError> error;
     const auto note = [&](const auto& decoded) {
         if (!decoded) error = decoded.error();
     };
-    if (name == "leader-epoch-checkpoint") note(log::decode_epoch_checkpoint(bytes));
+    if (name == epoch_file_name) note(log::decode_epoch_checkpoint(bytes));
     // Kafka creates these files empty.
-    if (name.ends_with("-offset-checkpoint") && !bytes.empty())
-        note(decode_offset_checkpoint(bytes));
+    if (is_offset_checkpoint(name) && !bytes.empty()) note(decode_offset_checkpoint(bytes));
     if (name == partition_metadata_name) note(decode_partition_metadata(bytes));
     if (name == meta_file_name) note(decode_meta_properties(bytes));
-    if (name == ".kafka_cleanshutdown") note(decode_clean_shutdown(bytes));
+    if (name == clean_file_name) note(decode_clean_shutdown(bytes));
     if (name.ends_with(copy_suffix) && !decode_checked_copy(bytes))
         error = DecodeError{"the checksum in the first line is wrong", 0};
     if (name != seal_file_name) return error;
@@ -266,12 +271,12 @@ bool describe_file(std::string_view name, ByteView bytes, DumpDepth depth, LineS
         }
     }
     // These are snapshots of the metadata log, and batches that were set aside.
-    const bool is_batches = name.ends_with(".checkpoint") || name.ends_with(".aside");
+    const bool is_batches = name.ends_with(".checkpoint") || name.ends_with(aside_suffix);
     if (is_batches) describe_segment(bytes, depth, out);
     const bool is_text = name == epoch_file_name || name == partition_metadata_name ||
-                         name == meta_file_name || name == ".kafka_cleanshutdown" ||
+                         name == meta_file_name || name == clean_file_name ||
                          name == "quorum-state" || name == seal_file_name ||
-                         name.ends_with(copy_suffix) || name.ends_with("-offset-checkpoint");
+                         name.ends_with(copy_suffix) || is_offset_checkpoint(name);
     if (is_text) describe_text_file(name, bytes, out);
     return is_batches || is_text;
 }

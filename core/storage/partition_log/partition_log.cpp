@@ -59,7 +59,8 @@ PartitionLog::State::State(const runtime::Runtime& runtime,
       rules_(rules),
       name_(name_of(directory_)),
       runner_(runtime.executor, runtime.disk),
-      epoch_file_(runtime.executor, runtime.disk, directory_ + "/leader-epoch-checkpoint") {}
+      epoch_file_(runtime.executor, runtime.disk, directory_ + "/" + std::string(epoch_file_name)) {
+}
 
 std::string PartitionLog::State::path_of(Offset base, SegmentFile kind) const {
     return directory_ + "/" + segment_file_name(base, kind);

@@ -316,6 +316,8 @@ TEST(DumpTest, DetectsCorruptFiles) {
     EXPECT_TRUE(is_damaged_file("00000000000000000000.txnindex", file.view().first(33)));
     EXPECT_FALSE(is_damaged_file("leader-epoch-checkpoint", as_bytes("0\n0\n")));
     EXPECT_TRUE(is_damaged_file("leader-epoch-checkpoint", as_bytes("0\n1\n")));
+    EXPECT_FALSE(is_damaged_file("new-partition-checkpoint", as_bytes("0\n0\n")));
+    EXPECT_TRUE(is_damaged_file("new-partition-checkpoint", as_bytes("0\n1\n")));
 }
 
 TEST(DumpTest, PrintsCorruptBytesWithoutFailing) {
