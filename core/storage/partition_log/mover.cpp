@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/partition_log/state.hpp"
 #include "core/trace/marks.hpp"
@@ -28,6 +29,11 @@ constexpr std::uint64_t spare_bytes_max = 1 << 30;
 // These files are replaced as a whole, so a copy of the same size can have another content.
 bool is_replaced_file(std::string_view name) {
     return name == epoch_file_name || name == seal_file_name;
+}
+
+// The original folder is deleted, and bytes that were set aside may be the last copy of records.
+bool is_moved_file(std::string_view name) {
+    return parse_segment_file_name(name) || is_replaced_file(name) || name.ends_with(aside_suffix);
 }
 
 }  // namespace
@@ -79,8 +85,7 @@ void PartitionLog::Mover::begin_pass() {
     pass_bytes_ = 0;
     list(log_.directory_, [this, is_outdated](const Entries& files) {
         for (const runtime::DirectoryEntry& file : files) {
-            if (parse_segment_file_name(file.name) || is_replaced_file(file.name))
-                to_copy_[file.name] = {0, file.size};
+            if (is_moved_file(file.name)) to_copy_[file.name] = {0, file.size};
         }
         if (const auto damage = is_last_pass_ ? damage_of_active_file() : std::nullopt) {
             log_.note_damage(*damage);

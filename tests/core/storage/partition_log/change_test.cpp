@@ -426,5 +426,24 @@ TEST(PartitionLogTest, AnEpochWithoutRecordsAddsNoWorkToTheNextStart) {
     EXPECT_EQ(work_of_start(true), work_of_start(false));
 }
 
+TEST(PartitionLogTest, AMoveTakesAlongWhatWasSetAside) {
+    const std::string aside = "/00000000000000000000.log.1767225600000.aside";
+    StorageLab lab;
+    lab.must_open();
+    ASSERT_TRUE(lab.append({}));
+    lab.put_file(log_folder + aside, as_bytes("the last copy"));
+    ASSERT_TRUE(lab.lab().image().make_directory("other"));
+    const MovePlan plan{.future = "other/orders-0.1-future",
+                        .target = "other/orders-0",
+                        .deleted = "data/orders-0.1-delete",
+                        .topic_id = Uuid::version_4(1, 2)};
+
+    ASSERT_TRUE(
+        lab.await<void>([&](auto done) { lab.log().move(plan, std::move(done)); })->has_value());
+
+    EXPECT_EQ(as_text(lab.lab().image().contents(plan.target + aside).value_or(Bytes()).view()),
+              "the last copy");
+}
+
 }  // namespace
 }  // namespace glasslog::storage::test
