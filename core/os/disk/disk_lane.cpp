@@ -4,6 +4,7 @@
 #include "core/os/process.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -28,6 +29,16 @@ Descriptor open_from_cache(int folder, const char* path, int flags, std::uint64_
 
 Descriptor open_ballast(const std::string& directory) {
     return Descriptor(::open((directory + "/.lock").c_str(), O_WRONLY | O_CLOEXEC));
+}
+
+// A node formats a log directory before it measures it. One missing file is damage, which the next
+// start repairs from the other.
+bool has_lost_format(const std::string& directory) {
+    return std::ranges::all_of(std::array{"/meta.properties", "/meta.properties.checked"},
+                               [&](const char* name) {
+                                   return ::access((directory + name).c_str(), F_OK) != 0 &&
+                                          (errno == ENOENT || errno == ENOTDIR);
+                               });
 }
 
 }  // namespace
@@ -107,7 +118,11 @@ std::optional<runtime::Disk::Space> DiskLane::estimate_space() const {
     return runtime::Disk::Space{total_bytes_, full_at - std::min(full_at, requested_bytes_.load())};
 }
 
+// Appends to the open files of a directory that was removed or emptied still succeed, but no
+// restart can find them. So this counts as a lost write.
 Expected<runtime::Disk::Space, IoError> DiskLane::measure() {
+    if (has_lost_format(directory_))
+        note_background_error({IoCode::failed, directory_, ENOENT, "it was removed or emptied"});
     const std::uint64_t written = written_bytes_;
     const runtime::Disk::Space space = TRY(free_space(directory_));
     full_at_ = written + space.free_bytes;

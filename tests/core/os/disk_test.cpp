@@ -360,6 +360,18 @@ TEST_F(OsDiskTest, OpensACachedFileWithoutAWorker) {
     EXPECT_EQ(size, 7U);
 }
 
+TEST_F(OsDiskTest, ALogDirectoryHasFailedOnceItLacksBothFilesOfItsFormat) {
+    DiskLane lane(root(), workers_);
+    open("meta.properties.checked");
+    ASSERT_TRUE(lane.measure());
+    ASSERT_FALSE(lane.background_error());
+
+    std::filesystem::remove(path("meta.properties.checked"));
+    ASSERT_TRUE(lane.measure());
+
+    EXPECT_TRUE(lane.background_error());
+}
+
 TEST_F(OsDiskTest, FindsTheFoldersThatASyncOfItsFileSystemWouldMiss) {
     std::filesystem::create_directory(path("own"));
     std::filesystem::create_directory_symlink("/proc/sys", path("linked"));

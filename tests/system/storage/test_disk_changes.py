@@ -110,6 +110,19 @@ def test_a_directory_that_vanishes_is_not_created_again(nodes):
     assert not (leader.scratch / "b").exists()
 
 
+def test_a_directory_that_is_emptied_has_failed(nodes):
+    _, leader, follower = nodes
+    move(leader, "b")
+
+    (leader.scratch / "b/meta.properties").unlink()
+    (leader.scratch / "b/meta.properties.checked").unlink()
+    shutil.rmtree(leader.scratch / "b/orders-0")
+
+    leader.logged("log directory .*b has failed.*it was removed or emptied")
+    produce(follower, 50)
+    assert ask(follower, Connection.high_watermark, "orders", 0) == 150
+
+
 @pytest.mark.quick
 def test_the_error_for_a_new_disk_names_the_command_that_adds_it(cluster, glasslog):
     node = new_node(cluster, {}, "a")
