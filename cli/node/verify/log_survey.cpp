@@ -34,7 +34,7 @@ void apply_seal(const storage::Seal& seal, const LogContext& context, PlannedSeg
     const Offset first = all.empty() ? seal.synced_end : all.begin()->first;
     if (first > std::max(start, seal.first_base)) planned_at(all, seal.first_base);
     for (auto& [base, one] : all) {
-        one.has_gaps = one.claim ? one.claim->is_compacted : seal.has_gaps;
+        one.has_gaps = one.claim ? one.claim->is_compacted : seal.allows_gaps_in(base);
         if (one.claim) one.end_min = one.claim->end;
     }
 }

@@ -67,6 +67,17 @@ SegmentClaim claim_of(const std::vector<std::int64_t>& numbers) {
             .has_snapshot = numbers[6] != 0};
 }
 
+// A version that reads this number as a flag allows more gaps than it should, but never fewer.
+std::int64_t encode_gaps(const Seal& seal) {
+    if (seal.gaps_below == any_segment) return 1;
+    return seal.gaps_below == seal.first_base ? 0 : seal.gaps_below.value() + 2;
+}
+
+Offset decode_gaps(std::int64_t number, Offset first_base) {
+    if (number == 0) return first_base;
+    return number < 2 ? any_segment : Offset(number - 2);
+}
+
 // Returns false if the line has no meaning.
 bool apply_line(const std::vector<std::string_view>& words, Seal& seal) {
     constexpr std::size_t claim_number_count = 13;
@@ -84,7 +95,7 @@ bool apply_line(const std::vector<std::string_view>& words, Seal& seal) {
     if (is("start", 3) && numbers[1] >= 0) {
         seal.first_base = Offset(numbers[0]);
         seal.log_start = Offset(numbers[1]);
-        seal.has_gaps = numbers[2] != 0;
+        seal.gaps_below = decode_gaps(numbers[2], seal.first_base);
     } else if (is("epoch", 2) && numbers[0] <= INT32_MAX && numbers[1] >= 0) {
         seal.epochs.assign(LeaderEpoch(static_cast<std::int32_t>(numbers[0])), Offset(numbers[1]));
     } else if (is("snapshot", 1)) {
@@ -115,6 +126,11 @@ FileSum sum_of(ByteView content) {
 const FileSum& SegmentClaim::sum_for(SegmentFile kind) const {
     if (kind == SegmentFile::offset_index) return offset_index;
     return kind == SegmentFile::time_index ? time_index : txn_index;
+}
+
+void Seal::withdraw(Offset base) {
+    const auto claim = segments.extract(base);
+    if (!claim.empty() && claim.mapped().is_compacted) allow_gaps_in(base);
 }
 
 SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes) {
@@ -155,7 +171,7 @@ std::string encode_seal(const Seal& seal, std::uint32_t& crc) {
     crc = 0;
     std::string text = with_crc(fmt::format("seal 1 {} {}", count, seal.topic_id), crc);
     text +=
-        with_crc(fmt::format("start {} {} {:d}", seal.first_base, seal.log_start, seal.has_gaps),
+        with_crc(fmt::format("start {} {} {}", seal.first_base, seal.log_start, encode_gaps(seal)),
                  crc);
     if (seal.has_first_snapshot) text += with_crc(fmt::format("snapshot {}", seal.first_base), crc);
     for (const auto& [producer, start] : seal.open_transactions)

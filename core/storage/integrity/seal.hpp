@@ -7,7 +7,7 @@
 // It is a text of lines, each with a CRC-32C of itself and all lines before it:
 //
 //   seal 1 3 7Tn0LJ1hQ2mYlWx3u8kq5A 2b9f1c07     version, further lines of the head, topic id
-//   start 0 0 0 5d1e88a2                         first segment, log start, has_gaps
+//   start 0 0 0 5d1e88a2                         first segment, log start, gaps_below
 //   epoch 0 0 90c4e7b3
 //   segment 0 104 1047904 …
 //   synced 131 0e6a41fd
@@ -29,6 +29,7 @@
 #include "core/storage/names.hpp"
 #include "core/storage/segment/segment.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -73,21 +74,34 @@ SegmentClaim claim_for(const Segment& segment, const SegmentIndexes& indexes);
 // A seal with this first_base claims nothing. It stands while all files of a log are replaced.
 inline constexpr Offset withdrawn_base{INT64_MAX};
 
+// As gaps_below, it allows gaps in all segments.
+inline constexpr Offset any_segment{INT64_MAX};
+
 // The first offsets of the transactions that began before the first segment, and did not end there.
 using OpenTransactions = std::map<ProducerId, Offset>;
 
 struct Seal {
-    Uuid topic_id;                    // zero if it is unknown
-    Offset first_base{0};             // no segment from this offset on was deleted
-    Offset log_start{0};              // the log start is at least this
-    bool has_gaps = false;            // batches outside of `segments` may leave gaps in the offsets
-    bool has_first_snapshot = false;  // there is a producer snapshot at first_base
+    Uuid topic_id;                            // zero if it is unknown
+    Offset first_base{0};                     // no segment from this offset on was deleted
+    Offset log_start{0};                      // the log start is at least this
+    Offset gaps_below{0};                     // see allows_gaps_in()
+    bool has_first_snapshot = false;          // there is a producer snapshot at first_base
     OpenTransactions open_transactions = {};  // only a tiered log has them
     log::EpochCache epochs;
     std::optional<FileSum> epoch_file;        // after a crash, leader-epoch-checkpoint can be newer
     std::map<Offset, SegmentClaim> segments;  // sealed ones, by base offset
     Offset synced_end{0};
     std::optional<SegmentClaim> closed;  // the active segment, if nothing was claimed after a close
+
+    // True if the batches of a segment without a claim may leave gaps in the offsets. A flipped bit
+    // in the base offset of its last batch then passes for a gap, so the bound stays below the
+    // active segment unless that has a gap itself.
+    bool allows_gaps_in(Offset base) const { return base < gaps_below; }
+
+    void allow_gaps_in(Offset base) { gaps_below = std::max(gaps_below, base + 1); }
+
+    // Removes the claim of a segment whose files are about to change, but remembers its gaps.
+    void withdraw(Offset base);
 
     friend bool operator==(const Seal&, const Seal&) = default;
 };

@@ -424,12 +424,12 @@ void PartitionLog::State::delete_oldest(std::size_t count) {
             start_of_kept_epochs(seal.topic_id, std::min(start, first), seal.synced_end));
         seal.has_first_snapshot = false;
         while (!seal.segments.empty() && seal.segments.begin()->first < first) {
-            const SegmentClaim claim = seal.segments.extract(seal.segments.begin()).mapped();
+            const SegmentClaim claim = seal.segments.begin()->second;
+            seal.withdraw(claim.base);
             seal.has_first_snapshot = claim.has_snapshot && claim.end == first;
         }
         seal.open_transactions = std::move(open);
         seal_.replace(std::move(seal));
-        forget_claimed_gaps();
         write_seal(SealFile::Durability::synced, std::move(rename));
     };
     in_order([this, withdraw = std::move(withdraw)]() mutable {

@@ -303,9 +303,9 @@ void PartitionLog::Cleaner::swap() {
         // Only its claim shows that a segment of Kafka's rightly ends in a gap; see has_hole().
         const Offset next = log_.segments_.at(log_.segment_after(base)).base;
         if (seal.segments[base].end < next) seal.first_base = withdrawn_base;
-        seal.segments.erase(base);
+        seal.withdraw(base);
     }
-    seal.has_gaps = true;
+    seal.allow_gaps_in(cleaned.segment.base);
     log_.seal_.replace(std::move(seal));
     log_.write_seal(SealFile::Durability::synced, [this] { swap_files(); });
 }
@@ -339,7 +339,7 @@ void PartitionLog::Cleaner::replace_segments(const CleanedSegment& cleaned) {
     SegmentClaim claim = cleaned.claim;
     claim.has_snapshot = pass_->has_snapshot && claim.end == cleaned.end;
     log_.seal_.add_segment(claim);
-    Seal seal = log_.current_seal();
+    Seal seal = log_.seal_.seal();
     if (seal.first_base == withdrawn_base) seal.first_base = log_.segments_.front().base;
     log_.seal_.replace(std::move(seal));
     log_.write_seal(SealFile::Durability::synced, [] {});

@@ -88,7 +88,6 @@ void PartitionLog::Flusher::flush_next() {
 // not scan.
 void PartitionLog::Flusher::claim(const SegmentClaim& segment, UniqueFunction<void()> then) {
     log_.seal_.add_segment(segment);
-    log_.forget_claimed_gaps();
     log_.write_seal(SealFile::Durability::synced, std::move(then));
 }
 

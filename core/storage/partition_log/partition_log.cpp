@@ -279,31 +279,17 @@ void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::
 // the leader would delay the first records of all its partitions.
 void PartitionLog::State::seal_before_writing() {
     const bool has_new_epoch = seal_.add_epochs(stored_epochs_);
-    const bool has_first_gap = active().is_compacted && !seal_.seal().has_gaps;
+    const bool has_first_gap = active().is_compacted && !seal_.seal().allows_gaps_in(active().base);
     if (!has_new_epoch && !has_first_gap) return;
-    if (has_first_gap) seal_.replace(current_seal());
+    if (has_first_gap) {
+        Seal seal = seal_.seal();
+        seal.allow_gaps_in(active().base);
+        seal_.replace(std::move(seal));
+    }
     in_order([this] {
         is_exclusive_ = true;
         write_seal(SealFile::Durability::written, [this] { exclusive_over(); });
     });
-}
-
-// Returns the seal for a replacement of its file, without what the log has outgrown.
-Seal PartitionLog::State::current_seal() const {
-    Seal seal = seal_.seal();
-    seal.has_gaps = std::ranges::any_of(segments_, [&](const Segment& segment) {
-        return segment.is_compacted && !seal.segments.contains(segment.base);
-    });
-    return seal;
-}
-
-// Clears has_gaps once every segment with gaps has a claim; the caller writes the seal. While it is
-// set, a flipped bit in the base offset of the last batch passes for a gap. But during a swap or a
-// deletion, and after one has failed, the disk has other segments than `segments_`.
-void PartitionLog::State::forget_claimed_gaps() {
-    const bool is_deleting = seal_.seal().first_base != segments_.front().base;
-    if (!seal_.seal().has_gaps || cleaner_.is_swapping() || is_deleting || failure_) return;
-    if (Seal seal = current_seal(); !seal.has_gaps) seal_.replace(std::move(seal));
 }
 
 // `then` also runs after a failure.

@@ -3,7 +3,6 @@
 #include "core/storage/integrity/report.hpp"
 #include "core/storage/integrity/set_aside.hpp"
 #include "core/storage/partition_log/state.hpp"
-#include "core/storage/recovery/recovery_job.hpp"
 
 #include <fmt/format.h>
 
@@ -85,7 +84,7 @@ RepairPlan PartitionLog::Repairer::plan() const {
         plan.size_bytes = claim->log_bytes;
         plan.is_compacted = claim->is_compacted;
     } else if (log_.is_incomplete()) {
-        plan.is_compacted = allows_gaps(seal, segment.base);
+        plan.is_compacted = seal.allows_gaps_in(segment.base);
         if (plan.end == no_offset) plan.rest = RepairPlan::Rest::repaired;
         if (plan.end == no_offset) plan.end = damage_.end;
     } else {

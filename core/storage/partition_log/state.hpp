@@ -152,8 +152,6 @@ private:
     void when_settled(Action action);  // after all writes, flushes, syncs and checkpoints so far
     Duration draw_jitter();
     void seal_before_writing();
-    Seal current_seal() const;
-    void forget_claimed_gaps();
     void write_seal(SealFile::Durability durability, Action then);
     bool has_room_for(std::uint64_t bytes) const;
     void notify_damage();

@@ -20,9 +20,6 @@ namespace glasslog::storage {
 // The slot of a file that is open during one phase only.
 inline constexpr FileSlot scratch_slot{1};
 
-// True if the segment at this base offset, which has no claim in `seal`, may have gaps.
-bool allows_gaps(const Seal& seal, Offset segment);
-
 class RecoveryJob {
 public:
     RecoveryJob(RecoveryPlan plan, std::shared_ptr<RecoveredLog> result);

@@ -1,6 +1,7 @@
 // This part of RecoveryJob compares the folder with its seal (integrity/seal.hpp), tells damage
 // from a torn tail, and keeps the seal true while files change.
 
+#include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/set_aside.hpp"
@@ -51,13 +52,6 @@ bool has_index_before(const std::vector<runtime::DirectoryEntry>& entries, Offse
 
 }  // namespace
 
-// Retention drops the claims before the files, so the segments below first_base can be compacted.
-// If it set has_gaps for them, a flipped bit in the base offset of the active segment's last batch
-// would pass for a gap, and move its records to other offsets.
-bool allows_gaps(const Seal& seal, Offset segment) {
-    return seal.has_gaps || segment < seal.first_base;
-}
-
 Step RecoveryJob::load_seal() {
     if (plan_.seal) {
         file_ = *plan_.seal;
@@ -86,7 +80,7 @@ Step RecoveryJob::load_seal() {
         plan_.open.shutdown = Shutdown::unclean;
     }
     saved_ = file_.seal;
-    if (!has_seal_) file_.seal = {.has_gaps = true};
+    if (!has_seal_) file_.seal = {.gaps_below = any_segment};
     if (is_opening() && plan_.checks_integrity) set_merged_segments_aside();
     expect_records();
     return sort_entries();
@@ -292,7 +286,7 @@ std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& ba
     const bool follows_gap = facts.base_offset > segment_.end && !is_first_read;
     const SegmentClaim* const claim = claim_of(current_);
     const bool may_have_gaps =
-        claim != nullptr ? claim->is_compacted : allows_gaps(file_.seal, segment_.base);
+        claim != nullptr ? claim->is_compacted : file_.seal.allows_gaps_in(segment_.base);
     const Offset synced = file_.seal.synced_end;
     if (follows_gap && (!may_have_gaps || (segment_.end < synced && synced <= facts.last_offset)))
         return fmt::format("offset {} follows offset {}", facts.base_offset, segment_.end - 1);
@@ -383,7 +377,7 @@ Step RecoveryJob::skip_damaged_segment() {
     if (claim_of(current_) == nullptr) {
         // With a lower time, retention could delete it early, and a search by time would skip it.
         segment_.largest = {WallTime::from_milliseconds(INT64_MAX / 2), segment_.base};
-        segment_.is_compacted = allows_gaps(file_.seal, segment_.base);
+        segment_.is_compacted = file_.seal.allows_gaps_in(segment_.base);
     }
     return trust_segment();
 }
@@ -436,15 +430,15 @@ void RecoveryJob::withdraw_claims(Offset end) {
     seal.synced_end = std::min(seal.synced_end, end);
     seal.log_start = std::min(seal.log_start, plan_.open.log_start);
     if (seal.closed && seal.closed->end > end) seal.closed.reset();
-    for (auto at = seal.segments.lower_bound(segment_.base); at != seal.segments.end();) {
-        seal.has_gaps |= at->second.is_compacted;
-        at = seal.segments.erase(at);
-    }
+    while (!seal.segments.empty() && seal.segments.rbegin()->first >= segment_.base)
+        seal.withdraw(seal.segments.rbegin()->first);
     if (has_seal_) write_seal();
 }
 
 void RecoveryJob::withdraw_seal() {
-    file_.seal = {.topic_id = file_.seal.topic_id, .first_base = withdrawn_base, .has_gaps = true};
+    file_.seal = {.topic_id = file_.seal.topic_id,
+                  .first_base = withdrawn_base,
+                  .gaps_below = any_segment};
     // With neither a segment nor a seal, a crash would leave a folder that looks emptied.
     if (has_seal_file_ || !found_.empty()) write_seal();
 }
@@ -467,9 +461,10 @@ void RecoveryJob::finish_seal() {
         return entry.first >= active.base ||
                !std::ranges::binary_search(log.segments, entry.first, {}, &Segment::base);
     });
-    seal.has_gaps = std::ranges::any_of(log.segments, [&](const Segment& one) {
-        return one.is_compacted && !seal.segments.contains(one.base);
-    });
+    if (seal.allows_gaps_in(active.base)) seal.gaps_below = seal.first_base;
+    for (const Segment& one : log.segments) {
+        if (one.is_compacted && !seal.segments.contains(one.base)) seal.allow_gaps_in(one.base);
+    }
     if (seal.closed && (seal.closed->base != active.base || seal.closed->end != log.log_end))
         seal.closed.reset();
     if (seal.closed) seal.closed->has_snapshot &= snapshots_.contains(log.log_end);

@@ -1,5 +1,6 @@
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/dump.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
 #include "core/storage/segment/offset_index.hpp"
 #include "core/storage/segment/time_index.hpp"
@@ -302,6 +303,24 @@ TEST(DumpTest, ReportsThePositionOfATornBatch) {
     EXPECT_EQ(whole, 79U);
     EXPECT_THAT(lines.back(), testing::HasSubstr("no batch at position 79"));
     EXPECT_THAT(lines.back(), testing::HasSubstr("21 bytes follow"));
+}
+
+// The numbers 0 and 1 are those of versions that had only a flag.
+TEST(SealTest, SaysWhichSegmentsMayHaveGaps) {
+    const std::pair<Offset, const char*> cases[]{{Offset(100), "\nstart 100 0 0 "},
+                                                 {any_segment, "\nstart 100 0 1 "},
+                                                 {Offset(0), "\nstart 100 0 2 "},
+                                                 {Offset(1), "\nstart 100 0 3 "},
+                                                 {Offset(101), "\nstart 100 0 103 "}};
+    for (const auto& [gaps_below, line] : cases) {
+        const Seal seal{.first_base = Offset(100), .gaps_below = gaps_below};
+        std::uint32_t crc = 0;
+
+        const std::string text = encode_seal(seal, crc);
+
+        EXPECT_THAT(text, testing::HasSubstr(line));
+        EXPECT_EQ(decode_seal(as_bytes(text))->seal, seal);
+    }
 }
 
 TEST(DumpTest, DetectsCorruptFiles) {

@@ -79,6 +79,8 @@ public:
         ASSERT_TRUE(lab().image().remove(std::string(log_folder) + "/" + name).has_value());
     }
 
+    Seal seal() { return decode_seal(content_of(std::string(seal_file_name))).value().seal; }
+
     // Flips a bit in the value of the batch with this number.
     void rot_batch(std::size_t number) {
         const Bytes batch = make_batch(specs[number]);
@@ -290,6 +292,16 @@ TEST(LogDamage, OfTheLastBaseOffsetWithoutASealIsNoGap) {
     EXPECT_EQ(copy.log().log_end(), Offset(copy.specs[8].base));
 }
 
+// Returns where the log ends after a crash, and a flipped bit in the base offset of the first batch
+// of the segment `active`.
+Offset end_after_moving_batch(Copy& copy, Offset active) {
+    const OpenLog how = copy.stop(Shutdown::unclean);
+    copy.change(segment_file_name(active, SegmentFile::log),
+                [](Content& content) { content[6] ^= 1; });
+    copy.must_open(how);
+    return copy.log().log_end();
+}
+
 TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterASegmentWithGaps) {
     for (const bool is_deleted : {false, true}) {
         SCOPED_TRACE(is_deleted);
@@ -306,17 +318,11 @@ TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterASegmentWithGaps) {
             copy.lab().run();
         }
         ASSERT_TRUE(copy.append(last));
-        const OpenLog how = copy.stop(Shutdown::unclean);
-        copy.change(segment_file_name(active, SegmentFile::log),
-                    [](Content& content) { content[6] ^= 1; });
 
-        copy.must_open(how);
-
-        EXPECT_EQ(copy.log().log_end(), active);
+        EXPECT_EQ(end_after_moving_batch(copy, active), active);
     }
 }
 
-// The deletion begins before the flush ends, so the segment's claim cannot clear has_gaps.
 TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterRetentionOfAnUnflushedSegmentWithGaps) {
     Copy copy;
     ASSERT_TRUE(copy.append({.base = copy.end.value() + 3, .epoch = 4}));
@@ -326,13 +332,49 @@ TEST(LogDamage, OfTheLastBaseOffsetIsNoGapAfterRetentionOfAnUnflushedSegmentWith
     copy.log().apply_retention(WallTime::from_milliseconds(t0), active, [](const auto&) {});
     copy.lab().run();
     ASSERT_TRUE(copy.append({.base = active.value(), .epoch = 4}));
+
+    EXPECT_EQ(end_after_moving_batch(copy, active), active);
+}
+
+TEST(LogDamage, OfTheLastBaseOffsetIsNoGapWhileASegmentWithGapsAwaitsItsFlush) {
+    Copy copy;
+    ASSERT_TRUE(copy.append({.base = copy.end.value() + 3, .epoch = 4}));
+    const Offset with_gaps = copy.log().segments().back().base;
+    const Offset active = copy.log().log_end();
+    copy.log().roll([](const auto&) {});
+    ASSERT_TRUE(copy.append({.base = active.value(), .epoch = 4}));
+    ASSERT_FALSE(copy.seal().segments.contains(with_gaps));
+
+    EXPECT_EQ(end_after_moving_batch(copy, active), active);
+}
+
+TEST(LogDamage, OfTheLastBaseOffsetIsNoGapDuringASwap) {
+    Copy copy;
+    copy.log().roll([](const auto&) {});
+    ASSERT_TRUE(copy.append({.base = copy.end.value(), .epoch = 4}));
+    copy.lab().run();
+    copy.log().compact({WallTime::from_milliseconds(t0 + 1000), copy.end}, [](const auto&) {});
+    copy.lab().run_until([&] { return !copy.seal().segments.contains(Offset(0)); });
+    ASSERT_FALSE(copy.seal().segments.contains(Offset(0)));
+
+    EXPECT_EQ(end_after_moving_batch(copy, copy.end), copy.end);
+}
+
+TEST(LogDamage, InASegmentWhoseDeletionWasInterruptedIsRepaired) {
+    Copy healthy;
+    Copy copy;
+    copy.config().is_tiered = true;
+    copy.config().retention.size_bytes = 0;
+    copy.log().set_config(copy.config());
+    copy.log().set_copied_end(Offset(copy.specs[3].base));
+    copy.log().apply_retention(WallTime::from_milliseconds(t0), copy.end, [](const auto&) {});
+    copy.lab().run_until([&] { return copy.seal().first_base > Offset(0); });
+    ASSERT_GT(copy.seal().first_base, Offset(0));
     const OpenLog how = copy.stop(Shutdown::unclean);
-    copy.change(segment_file_name(active, SegmentFile::log),
-                [](Content& content) { content[6] ^= 1; });
+    copy.change(segment_file_name(Offset(0), SegmentFile::log),
+                [](Content& content) { std::fill_n(content.begin(), 100, 0); });
 
-    copy.must_open(how);
-
-    EXPECT_EQ(copy.log().log_end(), active);
+    expect_rule(copy, healthy, how, true);
 }
 
 TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
@@ -444,6 +486,28 @@ TEST(LogDamage, IsNotReportedAfterACrashAtAnyStepOfRetentionWithGaps) {
 
         EXPECT_EQ(copy.log().log_end(), copy.end) << steps;
         EXPECT_EQ(copy.counters().found_count, 0) << steps;
+    }
+}
+
+TEST(LogDamage, IsNotReportedAfterACrashAtAnyStepOfACompaction) {
+    for (const int gap : {0, 4}) {
+        bool has_finished = false;
+        for (std::uint64_t k = 0; !has_finished; ++k) {
+            Copy copy(gap);
+            copy.config().segment_bytes = 1 << 20;  // the pass merges the segments
+            copy.log().set_config(copy.config());
+            copy.lab().crash_at(copy.lab().boundaries() + k, sim::CrashModel{});
+            const CompactionRequest request{WallTime::from_milliseconds(t0 + 1000), copy.end};
+            const auto compact = [&](auto done) { copy.log().compact(request, std::move(done)); };
+            has_finished = copy.await<void>(compact).has_value();
+            ASSERT_TRUE(!has_finished || copy.log().segments().size() == 2);
+            copy.crash(sim::CrashModel{});
+
+            copy.must_open({.is_foreign = false});
+
+            ASSERT_EQ(copy.log().log_end(), copy.end) << gap << " " << k;
+            ASSERT_EQ(copy.counters().found_count, 0) << gap << " " << k;
+        }
     }
 }
 
