@@ -211,7 +211,7 @@ Expected<CredentialSource, InputError> read_credentials(broker::Properties file,
     const runtime::Credentials credentials{mechanism,
                                            options["username"],
                                            Secret(options["password"]),
-                                           options["tokenauth"] == "true"};
+                                           config::is_true(options["tokenauth"])};
     if (credentials.user.empty() || credentials.password.empty())
         return sasl_error(where,
                           "sasl.jaas.config has no username and password",

@@ -6,6 +6,7 @@
 #include "core/config/catalogue.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/security.hpp"
+#include "core/config/values.hpp"
 #include "core/os/security/tls_connection.hpp"
 
 #include <algorithm>
@@ -78,11 +79,11 @@ public:
         if (new_one.has_expired() && !old_one.has_expired())
             return error("the certificate has expired", "renew it");
         if (old_one.subject() != new_one.subject() &&
-            text(settings::ssl_allow_dn_changes.key) != "true")
+            !config::is_true(text(settings::ssl_allow_dn_changes.key)))
             return error("the new certificate has another subject",
                          "restart the node, or start it with ssl.allow.dn.changes=true");
         if (!std::ranges::includes(new_one.names(), old_one.names()) &&
-            text(settings::ssl_allow_san_changes.key) != "true")
+            !config::is_true(text(settings::ssl_allow_san_changes.key)))
             return error("the new certificate lacks a host name of the old one",
                          "restart the node, or start it with ssl.allow.san.changes=true");
         return {};
