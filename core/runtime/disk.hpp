@@ -146,6 +146,7 @@ public:
     virtual std::optional<Space> estimate_space(const std::string& /*path*/) const { return {}; }
 
     // Returns the first failure of a sync that nobody had asked for, such as that of an idle file.
+    // On a real disk it is also a failure if space() has found the directory removed or emptied.
     virtual std::optional<IoError> background_error(const std::string& /*path*/) const {
         return {};
     }
