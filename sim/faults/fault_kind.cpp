@@ -67,6 +67,7 @@ std::string arguments_text(const FaultKind& kind,
                                   number_text,
                                   [&](Duration time) { return time_text(time); },
                                   [](const CrashModel& model) { return text(model); },
+                                  [](const FileChoice& choice) { return choice.text(); },
                                   [](const auto& plain) { return fmt::format("{}", plain); }},
                        values[at]);
         if (value.empty()) continue;

@@ -7,6 +7,7 @@
 
 #include "core/trace/kinds/scenario.hpp"
 #include "sim/faults/fault.hpp"
+#include "sim/faults/file_kinds.hpp"
 
 #include <array>
 #include <cstdint>
@@ -21,8 +22,8 @@ namespace glasslog::sim {
 using trace::FaultSort;
 
 // One argument of a fault. std::monostate stands for an optional argument that was left out.
-using FaultArgument =
-    std::variant<std::monostate, NodeId, std::int64_t, Duration, std::string, CrashModel>;
+using FaultArgument = std::
+    variant<std::monostate, NodeId, std::int64_t, Duration, std::string, CrashModel, FileChoice>;
 
 // What a fault strikes. The world hands a fault of the network, a disk, a clock or the store to
 // that device.
@@ -60,7 +61,7 @@ struct FaultParameter {
         time,
         signed_time,
         path,       // a string that begins with a log directory
-        file,       // a path, or the text of a FileChoice
+        file,       // a path, or a FileChoice
         directory,  // a string that is a log directory
         release,    // a string such as "4.0"
         crash_model,

@@ -50,12 +50,4 @@ std::string FileChoice::text() const {
     return std::string(kind->name) + (partition.empty() ? "" : "(" + partition + ")");
 }
 
-std::optional<FileChoice> parse_file_choice(std::string_view text) {
-    const std::size_t open = text.find('(');
-    const FileKind* const kind = find_file_kind(text.substr(0, open));
-    if (kind == nullptr) return std::nullopt;
-    if (open == std::string_view::npos) return FileChoice{kind};
-    return FileChoice{kind, std::string(text.substr(open + 1, text.size() - open - 2))};
-}
-
 }  // namespace glasslog::sim

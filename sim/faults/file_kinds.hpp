@@ -4,7 +4,6 @@
 // in place of a path, and the seed then chooses among the files of that kind.
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,8 +45,5 @@ struct FileChoice {
 
     std::string text() const;
 };
-
-// Returns nothing for a path.
-std::optional<FileChoice> parse_file_choice(std::string_view text);
 
 }  // namespace glasslog::sim

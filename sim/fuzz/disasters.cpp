@@ -25,7 +25,7 @@ FaultStep draw_damage(Dice& dice, const std::string& server, bool has_partitions
     }
     FaultStep step = random_fault(*dice.pick(kinds), server, Duration::milliseconds(1));
     if (has_partitions && dice.percent(35))
-        step.values.front() = FileChoice{find_file_kind("segment")}.text();
+        step.values.front() = FileChoice{find_file_kind("segment")};
     return step;
 }
 

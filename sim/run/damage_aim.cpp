@@ -122,13 +122,13 @@ private:
 
 std::optional<FaultStep> aim_damage(FaultStep step, const DiskImage& disk, std::uint64_t random) {
     DamageAim aim(*step.kind, disk, random);
-    std::string path = std::get<std::string>(step.values.front());
-    if (const auto choice = parse_file_choice(path)) {
+    FaultArgument& file = step.values.front();
+    if (const auto* const choice = std::get_if<FileChoice>(&file)) {
         const auto chosen = aim.choose_file(*choice);
         if (!chosen) return std::nullopt;
-        step.values.front() = path = *chosen;
+        file = *chosen;
     }
-    const std::vector<std::uint64_t> numbers = aim.choose_numbers(path);
+    const std::vector<std::uint64_t> numbers = aim.choose_numbers(std::get<std::string>(file));
     for (std::size_t at = 1; at < step.values.size(); ++at) {
         if (std::holds_alternative<std::monostate>(step.values[at]))
             step.values[at] = static_cast<std::int64_t>(numbers.at(at - 1));

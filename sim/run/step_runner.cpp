@@ -496,8 +496,7 @@ StepRunner::Injected StepRunner::carry_out(const FaultStep& step,
     const FaultOperation operation = step.kind->operation;
     Injected injected{.kind = step.kind, .node = nodes.empty() ? no_node : nodes.front()};
     if (step.kind->is_damage()) {
-        injected.id =
-            cluster_.world().inject(fault_of(aimed(step, injected.node).value_or(step), nodes));
+        injected.id = cluster_.world().inject(fault_of(aimed(step, injected.node), nodes));
     } else if (operation == FaultOperation::inject_into_world) {
         injected.id = cluster_.world().inject(fault_of(step, nodes));
     } else if (operation == FaultOperation::attack) {
@@ -516,10 +515,15 @@ StepRunner::Injected StepRunner::carry_out(const FaultStep& step,
 }
 
 // The choice depends on the time and not on earlier faults, so that the shrinker can remove those.
-std::optional<FaultStep> StepRunner::aimed(const FaultStep& step, NodeId node) {
+FaultStep StepRunner::aimed(const FaultStep& step, NodeId node) {
     World& world = cluster_.world();
     const std::string key = std::to_string((world.now() - Instant()).nanoseconds());
-    return aim_damage(step, world.disk(node), world.draw(node, "damage", key));
+    if (auto exact = aim_damage(step, world.disk(node), world.draw(node, "damage", key)))
+        return *std::move(exact);
+    // No file has this path, so the report lists the fault as one without an effect.
+    FaultStep idle = step;
+    idle.values.front() = std::get<FileChoice>(step.values.front()).text();
+    return idle;
 }
 
 Fault StepRunner::fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const {

@@ -113,7 +113,7 @@ private:
     std::optional<std::string> operation_refusal(const FaultKind& kind, NodeId node);
     std::vector<NodeId> nodes_of(const std::string& name);
     std::optional<std::string> unmet_need(NodeNeed need, NodeId node);
-    std::optional<FaultStep> aimed(const FaultStep& step, NodeId node);
+    FaultStep aimed(const FaultStep& step, NodeId node);
     Fault fault_of(const FaultStep& step, const std::vector<NodeId>& nodes) const;
 
     const Scenario& scenario_;

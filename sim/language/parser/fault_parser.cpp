@@ -84,8 +84,8 @@ Read<std::string> take_path(TokenReader& line) {
 }
 
 // Takes a path, or a kind of file: "segment", or "segment(orders-0)".
-Read<std::string> take_file(TokenReader& line) {
-    if (line.peek().text.find('/') != std::string::npos) return take_path(line);
+Read<FaultArgument> take_file(TokenReader& line) {
+    if (line.peek().text.find('/') != std::string::npos) return FaultArgument(TRY(take_path(line)));
     std::vector<std::string> names;
     for (const FileKind& kind : file_kinds())
         names.emplace_back(kind.name);
@@ -95,7 +95,7 @@ Read<std::string> take_file(TokenReader& line) {
         choice.partition = TRY(line.take_word(phrase("a partition, such as orders-0")));
         TRY(line.take_one_of({")"}));
     }
-    return choice.text();
+    return FaultArgument(std::move(choice));
 }
 
 std::int64_t index_of_word(const std::vector<std::string>& words, std::string_view word) {
@@ -116,7 +116,7 @@ Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& pa
         case path:
             return FaultArgument(TRY(take_path(line)));
         case file:
-            return FaultArgument(TRY(take_file(line)));
+            return take_file(line);
         case directory: {
             const std::string whole = TRY(take_path(line));
             return FaultArgument(whole.substr(0, whole.find('/')));

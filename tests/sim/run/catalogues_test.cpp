@@ -62,6 +62,7 @@ TEST(FaultCatalogueTest, EveryStructOfTheWorldHasARow) {
         const FaultStep step = example_of(kind);
         std::vector<FaultArgument> arguments(step.nodes.size(), NodeId(1));
         arguments.insert(arguments.end(), step.values.begin(), step.values.end());
+        if (kind.is_damage()) arguments.at(1) = std::string("data/meta.properties");
         const Fault fault = kind.world.make(arguments);
         alternatives.insert(fault.index());
 
