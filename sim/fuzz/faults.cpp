@@ -103,17 +103,17 @@ bool can_upgrade(const Scenario& scenario) {
            metadata::find_release(scenario.release)->level <= metadata::default_metadata_version;
 }
 
-bool can_strike(const FaultKind& kind, const Scenario& scenario, const std::string& targets) {
-    const bool are_loads = targets == "clients" || targets == "members";
-    const bool are_servers = !are_loads && targets != "all";
+bool can_strike(const FaultKind& kind, const Scenario& scenario, ChaosTargets targets) {
+    const bool are_servers = !are_loads(targets) && targets != ChaosTargets::all;
     if (kind.in_chaos == nullptr || !has_protection(kind.security, scenario.security)) return false;
     // Without TLS, an attacker can change any record.
     if (kind.sort == FaultSort::meddler)
         return scenario.security.has_tls && scenario.security.plaintext.empty();
     if (kind.is_damage()) return false;                          // see disasters.cpp
     if (kind.operation == FaultOperation::backup) return false;  // see add_backups()
-    if (kind.operation == FaultOperation::change_acl) return are_loads;
-    if (needs_directories(kind)) return targets == "brokers" && scenario.directories > 1;
+    if (kind.operation == FaultOperation::change_acl) return are_loads(targets);
+    if (needs_directories(kind))
+        return targets == ChaosTargets::brokers && scenario.directories > 1;
     if (kind.operation == FaultOperation::upgrade || kind.operation == FaultOperation::clone)
         return are_servers && !scenario.controllers.empty() && can_upgrade(scenario);
     if (kind.part == FaultPart::store) return are_servers && has_store(scenario);
@@ -301,10 +301,13 @@ public:
     void add_lines_of_rare_events(const Phase& phase) {
         const bool has_process_faults = dice_.percent(80);
         if (has_process_faults)
-            add_rare_line(phase, "servers", brief_process_faults(may_lose_data_));
+            add_rare_line(phase, ChaosTargets::servers, brief_process_faults(may_lose_data_));
         if (!has_process_faults || dice_.percent(70))
-            add_rare_line(phase, dice_.percent(60) ? "all" : "servers", brief_link_faults());
-        if (dice_.percent(30)) add_rare_line(phase, "clients", brief_process_faults(false));
+            add_rare_line(phase,
+                          dice_.percent(60) ? ChaosTargets::all : ChaosTargets::servers,
+                          brief_link_faults());
+        if (dice_.percent(30))
+            add_rare_line(phase, ChaosTargets::clients, brief_process_faults(false));
     }
 
     // The holder of a role loses it again and again, so some terms get no record. A leader that
@@ -469,7 +472,7 @@ private:
         scenario_.timed_faults.push_back({time, std::move(step)});
     }
 
-    void add_rare_line(const Phase& phase, const std::string& targets, const FaultKinds& choices) {
+    void add_rare_line(const Phase& phase, ChaosTargets targets, const FaultKinds& choices) {
         Chaos line{.from = phase.from, .to = phase.to};
         line.event = rare_event_word;
         line.is_varied = true;
@@ -493,27 +496,33 @@ private:
     }
 
     void add_random_lines(const Phase& phase) {
-        const char* const main_targets = plan_.has_brokers ? "brokers" : "ensemble";
-        if (dice_.percent(85)) add_line(phase, dice_.percent(75) ? main_targets : "servers");
+        const ChaosTargets main_targets =
+            plan_.has_brokers ? ChaosTargets::brokers : ChaosTargets::ensemble;
+        if (dice_.percent(85))
+            add_line(phase, dice_.percent(75) ? main_targets : ChaosTargets::servers);
         if (dice_.percent(35))
-            add_line(phase, scenario_.ensemble.empty() ? "controllers" : "ensemble");
-        if (dice_.percent(50)) add_line(phase, "members");
-        if (dice_.percent(45)) add_line(phase, dice_.percent(85) ? "clients" : "all");
+            add_line(
+                phase,
+                scenario_.ensemble.empty() ? ChaosTargets::controllers : ChaosTargets::ensemble);
+        if (dice_.percent(50)) add_line(phase, ChaosTargets::members);
+        if (dice_.percent(45))
+            add_line(phase, dice_.percent(85) ? ChaosTargets::clients : ChaosTargets::all);
     }
 
     void add_lines_of_features(const Phase& phase) {
-        if (scenario_.directories > 1) add_own_line(phase, "brokers", needs_directories);
+        if (scenario_.directories > 1)
+            add_own_line(phase, ChaosTargets::brokers, needs_directories);
         if (scenario_.security.is_given && dice_.percent(70))
             add_own_line(phase,
-                         dice_.percent(70) ? "clients" : "servers",
+                         dice_.percent(70) ? ChaosTargets::clients : ChaosTargets::servers,
                          is_of<FaultPart::security>);
         if (has_store(scenario_) && dice_.percent(70))
-            add_own_line(phase, "brokers", is_of<FaultPart::store>);
+            add_own_line(phase, ChaosTargets::brokers, is_of<FaultPart::store>);
         if (plan_.has(Feature::storms)) add_storm(phase);
     }
 
     // Returns each kind that fits the targets, as often as its weight says.
-    FaultKinds kinds_for(const std::string& targets) const {
+    FaultKinds kinds_for(ChaosTargets targets) const {
         FaultKinds kinds;
         for (const FaultKind& kind : fault_kinds()) {
             const bool is_wanted = may_lose_data_ || kind.harm != FaultHarm::data_loss;
@@ -559,7 +568,7 @@ private:
         if (!targets_of(line, scenario_).empty()) scenario_.chaos.push_back(std::move(line));
     }
 
-    void add_line(const Phase& phase, const std::string& targets) {
+    void add_line(const Phase& phase, ChaosTargets targets) {
         const std::size_t kind_count = 1 + dice_.below(6);
         const std::int64_t at_most = dice_.pick({1, 1, 2, 2, 3});
         // The limit lets about this many faults through.
@@ -574,9 +583,7 @@ private:
     }
 
     // Gives the faults of one feature a budget of their own.
-    void add_own_line(const Phase& phase,
-                      const std::string& targets,
-                      bool (*belongs)(const FaultKind&)) {
+    void add_own_line(const Phase& phase, ChaosTargets targets, bool (*belongs)(const FaultKind&)) {
         FaultKinds kinds = kinds_for(targets);
         std::erase_if(kinds, [&](const FaultKind* kind) { return !belongs(*kind); });
         const std::size_t kind_count = 1 + dice_.below(3);
@@ -590,7 +597,7 @@ private:
     void add_storm(const Phase& phase) {
         const Duration from = dice_.between(phase.from, phase.from + phase.length() / 2);
         const Phase storm{from, dice_.between(from + plan_.patience, phase.to)};
-        FaultKinds kinds = kinds_for("servers");
+        FaultKinds kinds = kinds_for(ChaosTargets::servers);
         std::erase_if(kinds, [](const FaultKind* kind) {
             return kind->part != FaultPart::process && kind->part != FaultPart::network;
         });
@@ -616,7 +623,7 @@ private:
     }
 
     void add_triggered_line(const Phase& phase) {
-        FaultKinds kinds = kinds_for("servers");
+        FaultKinds kinds = kinds_for(ChaosTargets::servers);
         const bool are_of_processes = dice_.percent(40);
         std::erase_if(kinds, [&](const FaultKind* kind) {
             return are_of_processes ? kind->part != FaultPart::process
@@ -669,7 +676,7 @@ private:
     // A random target seldom is the one node whose loss matters most. Often its successor is struck
     // too, while that is still taking over.
     void add_failover(const Phase& phase) {
-        FaultKinds kinds = kinds_for("servers");
+        FaultKinds kinds = kinds_for(ChaosTargets::servers);
         std::erase_if(kinds, [](const FaultKind* kind) {
             const bool is_plain =
                 kind->part == FaultPart::process || kind->part == FaultPart::network;

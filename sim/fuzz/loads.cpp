@@ -498,7 +498,8 @@ private:
         if (dice_.percent(60)) {
             registry = unused_name(scenario_, "s");
             const std::string schemas = add_output_topic("schemas", 1);
-            add("s", schemas, RegistryLoad{dice_.pick({"backward", "forward", "full", "none"})});
+            using enum Compatibility;
+            add("s", schemas, RegistryLoad{dice_.pick({backward, forward, full, none})});
         }
         const std::string topic = add_output_topic("prices", dice_.pick({1, 2}));
         const auto add_user = [&](std::string_view prefix, auto work, Schema fields) {

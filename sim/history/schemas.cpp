@@ -72,12 +72,12 @@ std::optional<std::string> missing_field(const Schema& schema, const Schema& nee
 std::optional<std::string> incompatibility(const RegistryLoad& registry,
                                            const Schema& latest,
                                            const Schema& next) {
-    const auto demands = [&](std::string_view direction) {
-        return registry.compatibility == direction || registry.compatibility == "full";
+    const auto demands = [&](Compatibility direction) {
+        return registry.compatibility == direction || registry.compatibility == Compatibility::full;
     };
-    if (const auto field = missing_field(next, latest); field && demands("forward"))
+    if (const auto field = missing_field(next, latest); field && demands(Compatibility::forward))
         return fmt::format("old consumers need the field '{}', which new records lack", *field);
-    if (const auto field = missing_field(latest, next); field && demands("backward"))
+    if (const auto field = missing_field(latest, next); field && demands(Compatibility::backward))
         return fmt::format("new consumers need the field '{}', which old records lack", *field);
     return std::nullopt;
 }

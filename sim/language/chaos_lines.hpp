@@ -5,6 +5,8 @@
 
 #include "sim/language/steps.hpp"
 
+#include <array>
+
 namespace glasslog::sim {
 
 // After a random fault has ended, its node counts as faulty for this long.
@@ -23,6 +25,33 @@ struct ChaosKind {
     bool is_past_timeout = false;  // it outlasts one of timeouts_of(), whatever the two above say
 };
 
+// The nodes that a line strikes.
+enum class ChaosTargets : std::uint8_t {
+    controllers,
+    ensemble,
+    brokers,
+    servers,
+    clients,
+    members,
+    guests,
+    all
+};
+
+constexpr auto spellings(ChaosTargets) {
+    return std::array{"controllers",
+                      "ensemble",
+                      "brokers",
+                      "servers",
+                      "clients",
+                      "members",
+                      "guests",
+                      "all"};
+}
+
+constexpr bool are_loads(ChaosTargets targets) {
+    return targets == ChaosTargets::clients || targets == ChaosTargets::members;
+}
+
 // Faults from `from` to `to`: at random times, or at nodes that have just had an event.
 struct Chaos {
     Duration from;
@@ -36,8 +65,8 @@ struct Chaos {
     bool is_once = false;           // a line on messages causes at most one fault
     std::int64_t percent = 0;       // the share of these events that cause a fault
     std::vector<ChaosKind> kinds;
-    std::string targets = "servers";  // or "controllers", "brokers", "clients", "members", …
-    std::int64_t at_most = 1;         // targets that may be faulty at a time: the fault budget
+    ChaosTargets targets = ChaosTargets::servers;
+    std::int64_t at_most = 1;  // targets that may be faulty at a time: the fault budget
 };
 
 // `chaos at 3.2s crash b1 for 1s`: a random fault, written down. Unlike a step, it is skipped if

@@ -5,6 +5,7 @@
 
 #include "core/base/time.hpp"
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -37,9 +38,17 @@ struct JobLoad {
     bool is_offset_only = false;   // its checkpoints lack the counts
 };
 
+// Who must be able to read whom after a change of a schema: new consumers old records (backward),
+// old consumers new records (forward), or both.
+enum class Compatibility : std::uint8_t { backward, forward, full, none };
+
+constexpr auto spellings(Compatibility) {
+    return std::array{"backward", "forward", "full", "none"};
+}
+
 // Gives ids to schemas, and stores them in its topic.
 struct RegistryLoad {
-    std::string compatibility = "backward";  // or "forward", "full", "none"
+    Compatibility compatibility = Compatibility::backward;
 };
 
 }  // namespace glasslog::sim

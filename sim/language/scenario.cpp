@@ -136,7 +136,9 @@ std::string print_work(const LoadSpec& load) {
             [&](const SourceLoad& s) { return fmt::format("source {} {}", load.topic, print(s)); },
             [&](const JobLoad& j) { return fmt::format("count {} {}", load.topic, print(j)); },
             [&](const RegistryLoad& r) {
-                return fmt::format("registry {} compatibility {}", load.topic, r.compatibility);
+                return fmt::format("registry {} compatibility {}",
+                                   load.topic,
+                                   trace::spelling(r.compatibility));
             },
             [](const SessionLoad& s) { return print(s); },
             [](const GuestLoad& g) { return print(g); },
@@ -278,14 +280,14 @@ std::string print(const Scenario& s) {
 }
 
 std::vector<std::string> targets_of(const Chaos& chaos, const Scenario& scenario) {
-    if (chaos.targets == "brokers") return scenario.brokers;
-    if (chaos.targets == "controllers") return scenario.controllers;
-    if (chaos.targets == "ensemble") return scenario.ensemble;
-    if (chaos.targets == "members") return vocabulary_of(scenario).members;
-    if (chaos.targets == "guests") return guest_names(scenario, GuestRole::application);
+    if (chaos.targets == ChaosTargets::brokers) return scenario.brokers;
+    if (chaos.targets == ChaosTargets::controllers) return scenario.controllers;
+    if (chaos.targets == ChaosTargets::ensemble) return scenario.ensemble;
+    if (chaos.targets == ChaosTargets::members) return vocabulary_of(scenario).members;
+    if (chaos.targets == ChaosTargets::guests) return guest_names(scenario, GuestRole::application);
     std::vector<std::string> names;
-    if (chaos.targets != "clients") names = all_server_names(scenario);
-    if (chaos.targets == "servers") return names;
+    if (chaos.targets != ChaosTargets::clients) names = all_server_names(scenario);
+    if (chaos.targets == ChaosTargets::servers) return names;
     for (const LoadSpec& load : scenario.loads) {
         const auto* const guest = std::get_if<GuestLoad>(&load.work);
         if (guest == nullptr || guest->role == GuestRole::application) names.push_back(load.client);

@@ -75,6 +75,10 @@ struct Change {
 // What the stage shows at first. Each layer adds to the one before it.
 enum class StageLayer : std::uint8_t { records, replicas, protocol };
 
+constexpr auto spellings(StageLayer) {
+    return std::array{"records", "replicas", "protocol"};
+}
+
 // What the stage calls a node, a topic or a group. `pt` and `icon` may be empty.
 struct Actor {
     std::string name;

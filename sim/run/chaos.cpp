@@ -20,10 +20,10 @@ constexpr Duration pair_gap_max = Duration::milliseconds(300);
 
 // Loads talk only to servers, and few of them to controllers.
 std::vector<std::string> peers_of(const Chaos& chaos, const Scenario& scenario) {
-    if (chaos.targets == "guests") return scenario.brokers;
+    if (chaos.targets == ChaosTargets::guests) return scenario.brokers;
     if (!chaos.is_varied) return targets_of(chaos, scenario);
-    const bool are_loads = chaos.targets == "clients" || chaos.targets == "members";
-    return are_loads && scenario.ensemble.empty() ? scenario.brokers : all_server_names(scenario);
+    return are_loads(chaos.targets) && scenario.ensemble.empty() ? scenario.brokers
+                                                                 : all_server_names(scenario);
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ std::string name_of(const Chaos& chaos) {
     std::string name;
     for (const ChaosKind& kind : chaos.kinds)
         name += fmt::format("{}{}", name.empty() ? "" : ", ", kind.fault->name);
-    name += " on " + chaos.targets;
+    name += fmt::format(" on {}", trace::spelling(chaos.targets));
     if (!chaos.event.empty()) name += " at " + chaos.event;
     if (chaos.api_key >= 0) name += " " + protocol::api_name(protocol::ApiKey{chaos.api_key});
     if (chaos.from > Duration()) name += " from " + duration_text(chaos.from);
@@ -81,7 +81,7 @@ void ChaosPlay::begin(const Scenario& scenario) {
 
 void ChaosPlay::watch_rare_events(const Scenario& scenario) {
     Chaos everywhere;
-    everywhere.targets = "all";
+    everywhere.targets = ChaosTargets::all;
     names_ = targets_of(everywhere, scenario);
     round_trip_ = scenario.latency.high * 2 + scenario.disk.sync.high;
     rarity_.emplace();

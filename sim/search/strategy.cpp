@@ -32,14 +32,15 @@ struct Trigger {
 };
 
 std::vector<Trigger> triggers_of(const Chaos& chaos, const Scenario& scenario) {
-    const bool is_of_quorum = chaos.targets == "controllers" || chaos.targets == "ensemble";
-    if (chaos.targets == "guests") return {};
-    if (chaos.targets == "clients" || chaos.targets == "members") {
+    const bool is_of_quorum =
+        chaos.targets == ChaosTargets::controllers || chaos.targets == ChaosTargets::ensemble;
+    if (chaos.targets == ChaosTargets::guests) return {};
+    if (are_loads(chaos.targets)) {
         if (scenario.ensemble.empty()) return {};
         return {{"lock-won", 30}};
     }
     std::vector<Trigger> triggers;
-    if (chaos.targets != "brokers" || scenario.is_combined)
+    if (chaos.targets != ChaosTargets::brokers || scenario.is_combined)
         triggers = {{"vote-granted", 80}, {"quorum-leader-elected", 80}, {"quorum-committed", 3}};
     if (is_of_quorum && !scenario.is_combined) return triggers;
     triggers.insert(triggers.end(), {{"leader-elected", 80}, {"isr-changed", 50}});

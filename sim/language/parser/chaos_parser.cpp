@@ -76,11 +76,6 @@ Read<void> take_period(TokenReader& line, Chaos& chaos) {
         line.error_at(end, phrase("chaos ends before it begins"), phrase("a later time"), {})};
 }
 
-Read<std::string> take_targets(TokenReader& line) {
-    return line.take_one_of(
-        {"controllers", "ensemble", "brokers", "servers", "clients", "members", "guests", "all"});
-}
-
 Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
     TRY(take_period(line, chaos));
     chaos.is_swarm = line.skip("swarm");
@@ -93,7 +88,7 @@ Read<void> take_random_times(TokenReader& line, Chaos& chaos) {
     } while (line.skip(","));
     TRY(line.take_sign("}"));
     TRY(line.take_one_of({"on"}));
-    chaos.targets = TRY(take_targets(line));
+    chaos.targets = TRY(line.take_enum<ChaosTargets>());
     return {};
 }
 
@@ -145,7 +140,7 @@ Read<void> take_occasion(TokenReader& line, Chaos& chaos) {
     const std::string name = TRY(line.take_name(phrase("an API, such as Produce"), names));
     const auto api = std::ranges::find(protocol::apis(), name, &protocol::Api::name);
     chaos.api_key = static_cast<std::int16_t>(api->key);
-    chaos.targets = "clients";
+    chaos.targets = ChaosTargets::clients;
     return {};
 }
 
@@ -159,7 +154,7 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     chaos.is_varied = is_rare || line.skip("varied");
     TRY(is_rare ? take_kinds_without_rates(line, chaos) : take_kind_of_event(line, chaos));
     if (line.skip("from")) TRY(take_period(line, chaos));
-    if (line.skip("on")) chaos.targets = TRY(take_targets(line));
+    if (line.skip("on")) chaos.targets = TRY(line.take_enum<ChaosTargets>());
     return {};
 }
 
@@ -240,18 +235,21 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     for (const ChaosKind& kind : chaos.kinds)
         TRY(require_security(line, *kind.fault, scenario.security));
     if (line.skip("at-most")) chaos.at_most = TRY(line.take_count(1, 100));
-    if (chaos.targets == "controllers" && scenario.is_zookeeper_mode) chaos.targets = "ensemble";
-    if (chaos.targets == "guests") TRY(check_chaos_on_guests(line, place, chaos, scenario));
-    const bool is_of_loads = chaos.targets == "clients" || chaos.targets == "members";
-    const bool is_of_all = chaos.targets == "servers" || chaos.targets == "all";
-    if (!is_of_loads && !is_of_all && targets_of(chaos, scenario).empty()) {
+    if (chaos.targets == ChaosTargets::controllers && scenario.is_zookeeper_mode)
+        chaos.targets = ChaosTargets::ensemble;
+    if (chaos.targets == ChaosTargets::guests)
+        TRY(check_chaos_on_guests(line, place, chaos, scenario));
+    const bool is_of_all =
+        chaos.targets == ChaosTargets::servers || chaos.targets == ChaosTargets::all;
+    if (!are_loads(chaos.targets) && !is_of_all && targets_of(chaos, scenario).empty()) {
+        const char* const word = trace::spelling(chaos.targets);
         return Unexpected{line.error_at(
             place,
-            phrase("chaos on %1, but the cluster has no %1", chaos.targets),
-            phrase("%1 in the cluster line", chaos.targets),
+            phrase("chaos on %1, but the cluster has no %1", word),
+            phrase("%1 in the cluster line", word),
             phrase("for example %1",
-                   chaos.targets == "controllers" ? "cluster brokers b1 controllers 3"
-                                                  : "cluster brokers b1 ensemble 3"))};
+                   chaos.targets == ChaosTargets::controllers ? "cluster brokers b1 controllers 3"
+                                                              : "cluster brokers b1 ensemble 3"))};
     }
     scenario.chaos.push_back(std::move(chaos));
     return line.take_end();
@@ -262,7 +260,8 @@ std::string print(const Chaos& chaos) {
         chaos.to == Duration::max()
             ? ""
             : fmt::format("from {} to {} ", duration_text(chaos.from), duration_text(chaos.to));
-    const std::string targets = fmt::format("on {} at-most {}", chaos.targets, chaos.at_most);
+    const std::string targets =
+        fmt::format("on {} at-most {}", trace::spelling(chaos.targets), chaos.at_most);
     if (chaos.api_key >= 0) {
         return fmt::format("chaos    on {} {} chance {}% {}{}{} {}{}",
                            chaos.event,

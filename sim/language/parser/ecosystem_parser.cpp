@@ -88,7 +88,7 @@ Expected<void, InputError> take_registry(TokenReader& line, const Scenario& abov
     }
     while (!line.is_at_end()) {
         TRY(line.take_one_of({"compatibility"}));
-        load.compatibility = TRY(line.take_one_of({"backward", "forward", "full", "none"}));
+        load.compatibility = TRY(line.take_enum<Compatibility>());
     }
     into.work = load;
     return {};

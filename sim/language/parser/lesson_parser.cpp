@@ -89,12 +89,9 @@ Expected<Step, InputError> take_beat(TokenReader& line) {
 }
 
 Expected<Step, InputError> take_details(TokenReader& line, bool is_drawn) {
-    constexpr const auto& spellings = trace::spellings_of<trace::StageDetail>;
-    static const std::vector<std::string> words(spellings.begin(), spellings.end());
     DrawStep step{{}, is_drawn};
     do {
-        const std::string word = TRY(line.take_one_of(words));
-        step.details.push_back(*trace::Word<trace::StageDetail>::from_text(word).value());
+        step.details.push_back(TRY(line.take_enum<trace::StageDetail>()));
     } while (!line.is_at_end());
     return Step(std::move(step));
 }

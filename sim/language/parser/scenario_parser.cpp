@@ -238,7 +238,7 @@ private:
                 focus_place_ = line.place();
                 scenario_.focus = TRY(line.take_word(phrase("a partition, or quorum")));
             }
-            if (word == "stage") scenario_.stage = TRY(take_stage_layer(line));
+            if (word == "stage") scenario_.stage = TRY(line.take_enum<StageLayer>());
             if (word == "mistake") scenario_.mistake = TRY(take_mistake(line));
             if (line.is_at_end()) return {};
             word = TRY(line.take_one_of(header_words()));

@@ -6,6 +6,7 @@
 #include "core/base/expected.hpp"
 #include "core/base/text/wording.hpp"
 #include "core/base/time.hpp"
+#include "core/trace/kinds/field_types.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/world/latency.hpp"
 
@@ -65,6 +66,14 @@ public:
 
     // Takes one of `words`.
     Read<std::string> take_one_of(const std::vector<std::string>& words);
+
+    // Takes one of the spellings() of an enum.
+    template <typename Enum>
+    Read<Enum> take_enum() {
+        const auto& words = trace::spellings_of<Enum>;
+        const std::string word = TRY(take_one_of({words.begin(), words.end()}));
+        return *trace::Word<Enum>::from_text(word).value();
+    }
 
     // Takes one of `names`. `kind` describes them in error messages ("a topic").
     Read<std::string> take_name(const Wording& kind, const std::vector<std::string>& names);

@@ -15,12 +15,6 @@ namespace {
 
 constexpr std::size_t added_name_bytes_max = 64;
 
-// These are in the order of StageLayer.
-const std::vector<std::string>& layer_words() {
-    static const std::vector<std::string> words{"records", "replicas", "protocol"};
-    return words;
-}
-
 // The name becomes a host name, a folder or a part of a record, so it has the rules of all three.
 Expected<std::string, InputError> take_added_name(TokenReader& line, const Vocabulary& words) {
     const TextPlace place = line.place();
@@ -122,11 +116,6 @@ Expected<Step, InputError> take_seek(TokenReader& line, const Vocabulary& words)
 
 }  // namespace
 
-Expected<StageLayer, InputError> take_stage_layer(TokenReader& line) {
-    const std::string word = TRY(line.take_one_of(layer_words()));
-    return static_cast<StageLayer>(std::ranges::find(layer_words(), word) - layer_words().begin());
-}
-
 Expected<Actor, InputError> take_actor(TokenReader& line) {
     std::string name = TRY(line.take_word(phrase("the name of a node, a topic or a group")));
     Actor actor = TRY(take_staged_word(line));
@@ -150,8 +139,7 @@ Expected<Actor, InputError> take_staged_word(TokenReader& line) {
 
 std::string print_staging(const Scenario& scenario) {
     std::string out;
-    if (scenario.stage)
-        out += fmt::format("stage    {}\n", layer_words()[std::size_t(*scenario.stage)]);
+    if (scenario.stage) out += fmt::format("stage    {}\n", trace::spelling(*scenario.stage));
     const auto add_line = [&](const std::string& opening, const Actor& actor) {
         out += fmt::format("{} \"{}\"", opening, actor.en);
         if (!actor.pt.empty()) out += fmt::format(" \"{}\"", actor.pt);

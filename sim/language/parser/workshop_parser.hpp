@@ -11,7 +11,6 @@
 namespace glasslog::sim {
 
 // These take the rest of their line. Whether an actor exists is checked later.
-Expected<StageLayer, InputError> take_stage_layer(TokenReader& line);
 Expected<Actor, InputError> take_actor(TokenReader& line);
 Expected<Actor, InputError> take_staged_word(TokenReader& line);
 

@@ -100,7 +100,7 @@ TEST(SchemasTest, AValueBeginsWithTheIdOfItsSchemaOrNamesItsFields) {
 
 // As for Avro fields without a default.
 TEST(SchemasTest, EachRuleAcceptsItsChanges) {
-    const auto accepted = [](const std::string& rule) {
+    const auto accepted = [](Compatibility rule) {
         std::string changes;
         if (!incompatibility({rule}, {"a", "b"}, {"a", "b", "c"})) changes += "add ";
         if (!incompatibility({rule}, {"a", "b"}, {"a"})) changes += "remove ";
@@ -108,10 +108,10 @@ TEST(SchemasTest, EachRuleAcceptsItsChanges) {
         return changes;
     };
 
-    EXPECT_EQ(accepted("backward"), "remove ");
-    EXPECT_EQ(accepted("forward"), "add ");
-    EXPECT_EQ(accepted("full"), "");
-    EXPECT_EQ(accepted("none"), "add remove rename ");
+    EXPECT_EQ(accepted(Compatibility::backward), "remove ");
+    EXPECT_EQ(accepted(Compatibility::forward), "add ");
+    EXPECT_EQ(accepted(Compatibility::full), "");
+    EXPECT_EQ(accepted(Compatibility::none), "add remove rename ");
 }
 
 // Crashes at a time that depends on the seed, also while the broker is down.
