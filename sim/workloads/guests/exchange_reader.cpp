@@ -1,5 +1,6 @@
 #include "sim/workloads/guests/exchange_reader.hpp"
 
+#include "core/client/consumer/fetcher.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/batch/record_batch.hpp"
@@ -21,6 +22,7 @@
 #include "core/trace/kinds/guest.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <utility>
 
 namespace glasslog::sim {
@@ -53,28 +55,6 @@ RecordSequence sequence_in(const protocol::BatchView& batch, const protocol::Rec
             batch.producer_epoch(),
             log::sequence_after(batch.base_sequence(), std::max(record.offset_delta, 0))};
 }
-
-// A consumer with read_committed drops the records of aborted transactions itself (KIP-98).
-class AbortedBatches {
-public:
-    explicit AbortedBatches(const protocol::FetchResponse::Partition& fetched) {
-        if (!fetched.aborted_transactions) return;
-        for (const auto& one : *fetched.aborted_transactions)
-            waiting_.emplace(one.first_offset, one.producer_id);
-    }
-
-    // Must be called for each batch, in their order.
-    bool contains(const protocol::BatchView& batch) {
-        while (!waiting_.empty() && waiting_.begin()->first <= batch.last_offset())
-            open_.insert(waiting_.extract(waiting_.begin()).value().second);
-        if (batch.is_control()) open_.erase(batch.producer_id());
-        return batch.is_transactional() && open_.contains(batch.producer_id());
-    }
-
-private:
-    std::set<std::pair<Offset, ProducerId>> waiting_;
-    std::set<ProducerId> open_;
-};
 
 }  // namespace
 
@@ -319,30 +299,27 @@ void ExchangeReader::see_fetched(const TopicPartition& partition,
     if (!first) return;
     if (reading.position != no_offset && first->base_offset() > reading.position)
         reading.skipped.emplace(reading.position, first->base_offset());
-    const std::size_t count_before = reading.records.size();
-    AbortedBatches aborted(fetched);
+    // Like the guest's own client, ours drops the records of aborted transactions (KIP-98).
+    using Aborted = client::FetchedBatches::Aborted;
+    client::FetchedBatches chunk(batches,
+                                 fetched.aborted_transactions.value_or(std::vector<Aborted>()));
+    const Offset next = *chunk.next_offset();
     Offset& end = reading.ranges.try_emplace(first->base_offset(), Offset(0)).first->second;
-    Offset next = no_offset;
-    for (ByteView rest = batches.view(); const auto batch = protocol::BatchView::read(rest);) {
-        rest = rest.subspan(batch->size());
-        next = batch->next_offset();
-        const auto section = protocol::RecordSection::open(*batch, tapped_batch_bytes_max);
-        if (aborted.contains(*batch) || batch->is_control() || !section) continue;
-        for (protocol::RecordIterator records = section->records(); records.next();) {
-            const Offset offset = batch->base_offset() + records.record().offset_delta;
-            if (offset < reading.position) continue;
-            const std::uint64_t hash = content_of({}, records.record()).value_hash;
-            reading.records.push_back({offset, hash, history_.promises().now()});
-        }
-    }
     end = std::max(end, next);
-    if (reading.records.size() == count_before) return;
+    std::deque<client::ConsumedRecord> records;
+    Offset position = reading.position;
+    for (Expected<bool, client::ClientError> has_more = true; has_more && *has_more;)
+        has_more = chunk.decode_next(partition, tapped_batch_bytes_max, position, records);
+    for (const client::ConsumedRecord& record : records)
+        reading.records.push_back(
+            {record.offset, hash_of(record.value), history_.promises().now()});
+    if (records.empty()) return;
     activity_.active_at = history_.promises().now();
     trace::emit(sink_,
                 trace::kinds::RecordConsumed{partition.topic,
                                              partition.partition,
-                                             reading.records[count_before].offset,
-                                             std::int64_t(reading.records.size() - count_before),
+                                             records.front().offset,
+                                             std::ssize(records),
                                              next});
 }
 
