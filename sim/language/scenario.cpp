@@ -1,6 +1,7 @@
 #include "sim/language/scenario.hpp"
 
 #include "core/base/overloaded.hpp"
+#include "core/config/settings/tiered_storage.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
@@ -202,7 +203,7 @@ std::vector<std::string> all_server_names(const Scenario& scenario) {
 }
 
 bool has_store(const Scenario& scenario) {
-    const Settings::value_type enabled{"remote.log.storage.system.enable", "true"};
+    const Settings::value_type enabled{settings::remote_log_storage_system_enable.key, "true"};
     return std::ranges::count(scenario.broker_configs, enabled) > 0;
 }
 

@@ -4,6 +4,7 @@
 #include "core/config/settings/tiered_storage.hpp"
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/server_properties.hpp"
+#include "sim/language/setup.hpp"
 #include "sim/world/sim_store.hpp"
 
 #include <algorithm>
@@ -107,20 +108,12 @@ void add_times(const LoadSpec& load, const GroupLimits& limits, ClientTimes& tim
     raise_to(times.pause, pause);
 }
 
-const std::string* group_name_of(const LoadSpec& load) {
-    if (const auto* const member = std::get_if<MemberLoad>(&load.work)) return &member->group;
-    const auto* const worker = std::get_if<WorkerLoad>(&load.work);
-    return worker == nullptr ? nullptr : &worker->group;
-}
-
 void add_times(const Scenario& setup, World& world, BrokerFacts& brokers, ClientTimes& times) {
     for (const LoadSpec& load : setup.loads) {
-        const std::string* const group = group_name_of(load);
-        if (group == nullptr) add_times(load, {}, times);
-        for (std::size_t i = 0; group != nullptr && i < setup.brokers.size(); ++i)
-            add_times(load,
-                      brokers.group_limits(*world.find_node(setup.brokers[i]), *group),
-                      times);
+        const std::string group = group_of_load(load);
+        if (group.empty()) add_times(load, {}, times);
+        for (std::size_t i = 0; !group.empty() && i < setup.brokers.size(); ++i)
+            add_times(load, brokers.group_limits(*world.find_node(setup.brokers[i]), group), times);
     }
 }
 

@@ -1,6 +1,7 @@
 #include "sim/language/parser/worker_parser.hpp"
 
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/scenario.hpp"
 
@@ -28,7 +29,7 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scena
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of(worker_words()));
         if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
-        if (word == "batch") load.poll_records_max = TRY(line.take_count(1, 10'000));
+        if (word == "batch") load.poll_records_max = TRY(line.take_count(1, poll_records_limit));
         if (word == "work") load.work = TRY(line.take_duration());
         if (word == "poison") load.poison = TRY(line.take_count(0));
         if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
