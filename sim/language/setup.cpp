@@ -269,8 +269,14 @@ Conflict step_conflict(const Scenario& setup, const AdminStep& step) {
         if (member == nullptr || !member->is_static)
             return phrase("%1 is not a static member; add 'static' to its load", step.subject);
     }
-    if (step.kind->parameters.front().type == AdminParameter::Type::group)
-        return removed_group(setup, step.subject);
+    using enum AdminParameter::Type;
+    const AdminParameter::Type type = step.kind->parameters.front().type;
+    if (type == group) return removed_group(setup, step.subject);
+    // A branch can name a load that a block adds only later.
+    const bool is_missing = type == quota_owner
+                                ? !lists_name(admin_words(type, setup), step.subject)
+                                : (type == writer || type == static_member) && load == nullptr;
+    if (is_missing) return absence_of(setup, step.subject);
     return removed_node(setup, {step.subject});
 }
 

@@ -178,6 +178,18 @@ TEST(AdminStepsTest, FencingAbortsTheOpenTransaction) {
         "expect commits(t1) == 0 and fenced(t1) == 1\nend at 6s");
 }
 
+TEST(AdminStepsTest, ABranchAboutALoadThatIsAddedLaterIsSkipped) {
+    const WatchedRun run(
+        "cluster brokers 1\ntopic orders\n"
+        "at 2s add load t1 produce orders count 2 transaction 2\n"
+        " add load m1 consume orders group g static\n"
+        "branch at 1s fence t1\nbranch at 1s remove-member m1\n"
+        "branch at 1s quota t1 producer_byte_rate to 1\nend at 3s");
+
+    EXPECT_THAT(run.log, HasSubstr("m1 is not added yet"));
+    EXPECT_THAT(run.operator_lines, testing::Each(testing::Not(HasSubstr("t1"))));
+}
+
 TEST(AdminStepsTest, OnlyAHangingTransactionIsAborted) {
     const WatchedRun hanging(
         "cluster brokers b1 release 3.9 transaction.partition.verification.enable=false\n"
