@@ -72,9 +72,13 @@ Read<std::int64_t> take_fault_number(TokenReader& line, const FaultParameter& fo
     return *value;
 }
 
+Wording a_data_path() {
+    return phrase("a path in the data directory, such as data/orders-0/");
+}
+
 // Takes a path on the disk of a simulated node, whose log.dirs are "data", "data2", ….
 Read<std::string> take_path(TokenReader& line) {
-    const Wording expected = phrase("a path in the data directory, such as data/orders-0/");
+    const Wording expected = a_data_path();
     const std::string& text = line.peek().text;
     const std::string first = text.substr(0, text.find('/'));
     const bool is_further = first.size() == 5 && first.back() >= '2' && first.back() <= '9';
@@ -83,9 +87,20 @@ Read<std::string> take_path(TokenReader& line) {
     return line.take_word(expected);
 }
 
+// The disk and the checkers recognize damage by its path, so each file must have one spelling.
+Read<std::string> take_damaged_path(TokenReader& line) {
+    std::vector<std::string_view> names = split_list(line.peek().text, '/');
+    std::erase(names, ".");
+    if (names.size() < 2) return Unexpected{line.error(a_data_path())};
+    const std::string path = fmt::format("{}", fmt::join(names, "/"));
+    TRY(take_path(line));
+    return path;
+}
+
 // Takes a path, or a kind of file: "segment", or "segment(orders-0)".
 Read<FaultArgument> take_file(TokenReader& line) {
-    if (line.peek().text.find('/') != std::string::npos) return FaultArgument(TRY(take_path(line)));
+    if (line.peek().text.find('/') != std::string::npos)
+        return FaultArgument(TRY(take_damaged_path(line)));
     std::vector<std::string> names;
     for (const FileKind& kind : file_kinds())
         names.emplace_back(kind.name);

@@ -106,6 +106,19 @@ TEST(FaultCatalogueTest, EveryExampleRunsAndNamesItsTargetsInTheTrace) {
     }
 }
 
+TEST(FaultCatalogueTest, ALostFolderIsNoticedHoweverItsPathIsWritten) {
+    for (const char* const path : {"data/t-0/", "data//t-0", "data/./t-0"}) {
+        const Scenario scenario = *parse_scenario(
+            fmt::format(
+                "cluster brokers 2 controllers 1\ntopic t replicas 2\nload p produce t rate 20/s\n"
+                "at 2s lose-file b1 {}\nat 2.5s bounce b1\nend at 4s\n",
+                path),
+            "x");
+
+        EXPECT_EQ(run_scenario(scenario, 1, {}).code, RunCode::holds) << path;
+    }
+}
+
 TEST(FaultCatalogueTest, HealingAFaultThatIsOverDoesNothing) {
     const Scenario scenario = *parse_scenario(
         "cluster brokers b1\nat 1s backup b1 for 1ms as old\nat 2s heal old\nend at 2s\n",

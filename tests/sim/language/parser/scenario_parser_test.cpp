@@ -193,6 +193,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{cluster + "at 1s crsh b1\n", "x.scenario:5:7: unexpected word 'crsh'"},
         Mistake{cluster + "at 1s crsh b1\n", "did you mean 'crash'?"},
         Mistake{cluster + "at 1s crash b2\n", "x.scenario:5:13: unexpected word 'b2'"},
+        Mistake{cluster + "at 1s lose-file b1 data/\n", "expected a path in the data directory"},
         Mistake{cluster + "at soon crash b1\n", "a time such as 1.5s, 20ms or 300us"},
         Mistake{"clustr brokers b1\n", "did you mean 'cluster'?"},
         Mistake{"focus order-0\ncluster brokers b1\ntopic orders\n",
