@@ -243,7 +243,8 @@ Expected<std::string, InputError> take_new_name(TokenReader& line, std::set<std:
 Expected<std::string, InputError> take_node_name(TokenReader& line, std::set<std::string>& names) {
     const TextPlace place = line.place();
     std::string name = TRY(take_new_name(line, names));
-    if (name != "admin" && name != "auditor" && name != "operator") return name;
+    const bool is_own_client = name == "admin" || name == "auditor" || name == "operator";
+    if (!is_own_client && !name.ends_with(copy_suffix)) return name;
     return Unexpected{line.error_at(place,
                                     phrase("'%1' is a node of the simulator", name),
                                     phrase("another name"),

@@ -208,6 +208,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "'flush.messages'?"},
         Mistake{"topic orders flush.messages=x\n", "x.scenario:1:14: flush.messages: 'x'"},
         Mistake{cluster + "load p1 consume orders\n", "the name 'p1' is already used"},
+        Mistake{cluster + "load b1-copy consume orders\n", "'b1-copy' is a node of the simulator"},
         Mistake{cluster + "load p2 produce order rate 5/s\n", "did you mean 'orders'?"},
         Mistake{cluster + "load p2 produce orders rate 5\n", "a rate such as 200/s"},
         Mistake{cluster + "at 1s say \"open\n", "the closing quote is missing"},
