@@ -130,10 +130,10 @@ std::string topic_entity(std::string_view topic) {
 }
 
 std::string config_text(const metadata::ConfigValues& values) {
-    std::vector<std::string> entries;
+    JsonObject config;
     for (const auto& [key, value] : values)
-        entries.push_back(fmt::format("{}:{}", json_string(key), json_string(value)));
-    return fmt::format(R"({{"version":1,"config":{{{}}}}})", fmt::join(entries, ","));
+        config.text(key, value);
+    return JsonObject().value("version", 1).json("config", config.done()).done();
 }
 
 metadata::ConfigValues parse_config(const Buffer& data) {
@@ -151,7 +151,7 @@ metadata::ConfigValues parse_config(const Buffer& data) {
 
 Request change_notification(std::string_view entity) {
     return create(fmt::format("{}/config_change_", paths::config_changes),
-                  fmt::format(R"({{"version":2,"entity_path":{}}})", json_string(entity)),
+                  JsonObject().value("version", 2).text("entity_path", entity).done(),
                   CreateMode::persistent_sequential);
 }
 

@@ -41,15 +41,18 @@ Nodes nodes_of(const JsonMembers& object, const std::string& key) {
     return metadata::has_repeats(nodes) ? Nodes{} : nodes;
 }
 
-// "0":[1,2],"1":[0]; without the partitions whose list is empty.
+std::string nodes_text(const Nodes& nodes) {
+    return json_array(nodes, [](NodeId node) { return std::to_string(node.value()); });
+}
+
+// {"0":[1,2],"1":[0]}, without the partitions whose list is empty.
 std::string lists_text(const metadata::Topic& topic, Nodes metadata::PartitionState::* list) {
-    std::vector<std::string> entries;
+    JsonObject lists;
     for (std::size_t at = 0; at < topic.partitions.size(); ++at) {
         const Nodes& nodes = topic.partitions[at].*list;
-        if (!nodes.empty())
-            entries.push_back(fmt::format(R"("{}":[{}])", at, fmt::join(nodes, ",")));
+        if (!nodes.empty()) lists.json(std::to_string(at), nodes_text(nodes));
     }
-    return fmt::format("{}", fmt::join(entries, ","));
+    return lists.done();
 }
 
 // NAME://HOST:PORT, with an IPv6 address in brackets.
@@ -141,7 +144,8 @@ std::vector<Request> first_znodes(const Uuid& cluster_id) {
                              "/cluster"})
         requests.push_back(create(path, std::nullopt));
     requests.push_back(
-        create(paths::cluster_id, fmt::format(R"({{"version":"1","id":"{}"}})", cluster_id)));
+        create(paths::cluster_id,
+               JsonObject().text("version", "1").text("id", cluster_id.text()).done()));
     requests.push_back(create(paths::controller_epoch, "0"));
     requests.push_back(create("/feature", R"({"features":{},"version":2,"status":1})"));
     return requests;
@@ -155,19 +159,21 @@ std::optional<std::string> parse_cluster_id(const Buffer& data) {
 }
 
 std::string controller_text(NodeId id, WallTime now) {
-    return fmt::format(
-        R"({{"version":2,"brokerid":{},"timestamp":"{}","kraftControllerEpoch":-1}})",
-        id,
-        now);
+    return JsonObject()
+        .value("version", 2)
+        .value("brokerid", id)
+        .text("timestamp", fmt::format("{}", now))
+        .value("kraftControllerEpoch", -1)
+        .done();
 }
 
 std::string broker_text(const metadata::Broker& broker, WallTime now) {
-    std::vector<std::string> protocols;
+    JsonObject protocols;
     std::vector<std::string> endpoints;
     for (const metadata::ListenerEndpoint& one : broker.endpoints) {
         const std::string_view protocol =
             protocol::security_protocol_names.at(static_cast<std::size_t>(one.security_protocol));
-        protocols.push_back(fmt::format(R"({}:"{}")", json_string(one.name), protocol));
+        protocols.text(one.name, protocol);
         const bool is_ipv6 = one.host.find(':') != std::string::npos;
         const std::string host = is_ipv6 ? fmt::format("[{}]", one.host) : one.host;
         endpoints.push_back(json_string(fmt::format("{}://{}:{}", one.name, host, one.port)));
@@ -175,16 +181,18 @@ std::string broker_text(const metadata::Broker& broker, WallTime now) {
     const auto plain =
         std::ranges::find(broker.endpoints, 0, &metadata::ListenerEndpoint::security_protocol);
     const bool has_plain = plain != broker.endpoints.end();
-    return fmt::format(
-        R"({{"features":{{}},"listener_security_protocol_map":{{{}}},"endpoints":[{}],{}{})"
-        R"("jmx_port":-1,"port":{},"host":{},"version":5,"timestamp":"{}"}})",
-        fmt::join(protocols, ","),
-        fmt::join(endpoints, ","),
-        broker.rack ? fmt::format(R"("rack":{},)", json_string(*broker.rack)) : "",
-        broker.previous_epoch ? fmt::format(R"("previous_epoch":{},)", *broker.previous_epoch) : "",
-        has_plain ? plain->port : -1,
-        has_plain ? json_string(plain->host) : "null",
-        now);
+    JsonObject object;
+    object.json("features", "{}")
+        .json("listener_security_protocol_map", protocols.done())
+        .json("endpoints", json_array(endpoints));
+    if (broker.rack) object.text("rack", *broker.rack);
+    if (broker.previous_epoch) object.value("previous_epoch", *broker.previous_epoch);
+    return object.value("jmx_port", -1)
+        .value("port", has_plain ? plain->port : -1)
+        .json("host", has_plain ? json_string(plain->host) : "null")
+        .value("version", 5)
+        .text("timestamp", fmt::format("{}", now))
+        .done();
 }
 
 std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode) {
@@ -210,12 +218,13 @@ std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode) {
 
 std::string topic_text(const metadata::Topic& topic) {
     using metadata::PartitionState;
-    return fmt::format(R"({{"partitions":{{{}}},"topic_id":"{}","adding_replicas":{{{}}},)"
-                       R"("removing_replicas":{{{}}},"version":3}})",
-                       lists_text(topic, &PartitionState::replicas),
-                       topic.id,
-                       lists_text(topic, &PartitionState::adding_replicas),
-                       lists_text(topic, &PartitionState::removing_replicas));
+    return JsonObject()
+        .json("partitions", lists_text(topic, &PartitionState::replicas))
+        .text("topic_id", topic.id.text())
+        .json("adding_replicas", lists_text(topic, &PartitionState::adding_replicas))
+        .json("removing_replicas", lists_text(topic, &PartitionState::removing_replicas))
+        .value("version", 3)
+        .done();
 }
 
 TopicIds topic_ids_of(const metadata::Image& image) {
@@ -253,13 +262,13 @@ bool needs_topic_id(const metadata::Topic& topic, const Reply& znode) {
 }
 
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch) {
-    return fmt::format(
-        R"({{"controller_epoch":{},"leader":{},{}"version":1,"leader_epoch":{},"isr":[{}]}})",
-        controller_epoch,
-        state.leader,
-        state.leader_recovery_state != 0 ? R"("leader_recovery_state":1,)" : "",
-        state.leader_epoch,
-        fmt::join(state.isr, ","));
+    JsonObject object;
+    object.value("controller_epoch", controller_epoch).value("leader", state.leader);
+    if (state.leader_recovery_state != 0) object.value("leader_recovery_state", 1);
+    return object.value("version", 1)
+        .value("leader_epoch", state.leader_epoch)
+        .json("isr", nodes_text(state.isr))
+        .done();
 }
 
 std::optional<StateZnode> parse_state(const Buffer& data) {
@@ -279,10 +288,10 @@ std::optional<StateZnode> parse_state(const Buffer& data) {
 }
 
 std::string broker_epochs_text(const BrokerEpochs& epochs) {
-    std::vector<std::string> entries;
+    JsonObject object;
     for (const auto& [broker, epoch] : epochs)
-        entries.push_back(fmt::format(R"("{}":{})", broker, epoch));
-    return fmt::format("{{{}}}", fmt::join(entries, ","));
+        object.value(std::to_string(broker.value()), epoch);
+    return object.done();
 }
 
 BrokerEpochs parse_broker_epochs(const Buffer& data) {
@@ -296,10 +305,12 @@ BrokerEpochs parse_broker_epochs(const Buffer& data) {
 }
 
 std::string producer_ids_text(NodeId broker, ProducerId next) {
-    return fmt::format(R"({{"version":1,"broker":{},"block_start":"{}","block_end":"{}"}})",
-                       broker,
-                       next.value() - metadata::producer_id_block_size,
-                       next.value() - 1);
+    return JsonObject()
+        .value("version", 1)
+        .value("broker", broker)
+        .text("block_start", std::to_string(next.value() - metadata::producer_id_block_size))
+        .text("block_end", std::to_string(next.value() - 1))
+        .done();
 }
 
 std::optional<ProducerId> parse_producer_ids(const Buffer& data) {
