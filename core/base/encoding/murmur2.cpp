@@ -1,5 +1,7 @@
 #include "core/base/encoding/murmur2.hpp"
 
+#include "core/base/check.hpp"
+
 namespace glasslog {
 
 namespace {
@@ -30,6 +32,12 @@ std::uint32_t murmur2(ByteView key) {
     }
     hash = (hash ^ (hash >> 13)) * murmur_factor;
     return hash ^ (hash >> 15);
+}
+
+PartitionIndex partition_of_key(ByteView key, std::int32_t partition_count) {
+    CHECK(partition_count > 0);
+    const auto positive = static_cast<std::int32_t>(murmur2(key) & 0x7fffffff);
+    return PartitionIndex{positive % partition_count};
 }
 
 }  // namespace glasslog

@@ -1,7 +1,7 @@
 #include "core/client/producer/sender.hpp"
 
+#include "core/base/encoding/murmur2.hpp"
 #include "core/base/random.hpp"
-#include "core/client/producer/partitioner.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
 

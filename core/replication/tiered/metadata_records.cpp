@@ -69,8 +69,7 @@ PartitionIndex metadata_partition_of(const PartitionId& partition, std::size_t p
         hash = 31 * hash + part;
     std::array<std::uint8_t, 4> bytes{};
     store_be(bytes.data(), hash);
-    return PartitionIndex(
-        static_cast<std::int32_t>((murmur2(bytes) & 0x7fffffff) % partition_count));
+    return partition_of_key(bytes, static_cast<std::int32_t>(partition_count));
 }
 
 // The key has the id of the copy. If two leaders that copy the same offsets shared a key, the one

@@ -1,6 +1,6 @@
 #include "gui/window/live/live_cluster.hpp"
 
-#include "core/client/producer/partitioner.hpp"
+#include "core/base/encoding/murmur2.hpp"
 #include "gui/stage/pace/director.hpp"
 #include "gui/window/live/changes.hpp"
 #include "gui/window/live/interpreter.hpp"
@@ -281,7 +281,7 @@ void LiveCluster::perform(const gestures::Send& gesture) {
     const std::int32_t count = std::max(1, interpreter_.partition_count(producer.topic));
     const PartitionIndex index = gesture.key.empty()
                                      ? PartitionIndex(std::int32_t(sent_count_ % count))
-                                     : client::partition_of_key(as_bytes(gesture.key), count);
+                                     : partition_of_key(as_bytes(gesture.key), count);
     const OwnRecord record{sent_count_++,
                            gesture.producer,
                            {producer.topic, index},

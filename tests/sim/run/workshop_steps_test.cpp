@@ -1,8 +1,8 @@
 // Builds clusters step by step while they run, in KRaft and in ZooKeeper mode.
 // GLASSLOG_SEEDS sets the number of random sequences.
 
+#include "core/base/encoding/murmur2.hpp"
 #include "core/base/random.hpp"
-#include "core/client/producer/partitioner.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/node.hpp"
 #include "core/trace/kinds/stage.hpp"
@@ -128,7 +128,7 @@ TEST_P(WorkshopStepsTest, QuickClicksEndWithOneLeaderOnEachBroker) {
 TEST_P(WorkshopStepsTest, AKeyChoosesAmongThePartitionsThatWereJustAdded) {
     Bench bench(GetParam(), "");
     bench.wait(3'000);
-    const PartitionIndex chosen = client::partition_of_key(as_bytes("zoë"), 5);
+    const PartitionIndex chosen = partition_of_key(as_bytes("zoë"), 5);
     ASSERT_NE(chosen, PartitionIndex(0));
 
     bench.steps({"grow orders to 5", R"(send shop key "zoë" value "1 açaí")"});

@@ -18,9 +18,9 @@ const StageTopic* topic_of(const StageModel& model, const StageProducer& produce
     return found == model.topics.end() || found->partitions.empty() ? nullptr : &*found;
 }
 
-// Kafka's producer chooses like this; see core/client/producer/partitioner.hpp.
 std::size_t partition_for(const std::string& key, const StageTopic& topic) {
-    return (murmur2(as_bytes(key)) & 0x7fffffff) % topic.partitions.size();
+    const auto count = static_cast<std::int32_t>(topic.partitions.size());
+    return static_cast<std::size_t>(partition_of_key(as_bytes(key), count).value());
 }
 
 // Draws the form of one producer.

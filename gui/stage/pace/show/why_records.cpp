@@ -18,7 +18,7 @@ std::string partition_choice(const Answer& a, const RecordId& id, const RecordFa
     const int count = record.partition_count;
     if (count == 1) return tr("The topic had only one partition, so there was no choice.");
     if (key.empty()) return tr("It has no key, so the producer was free to choose a partition.");
-    const auto hashed = static_cast<int>(murmur2(as_bytes(key)) & 0x7fffffff) % count;
+    const int hashed = partition_of_key(as_bytes(key), count).value();
     if (hashed == id.partition.partition.value())
         return tr("Its key chose the partition: hash(%1) mod %2 = %3.", key, count, hashed);
     return tr(

@@ -1,5 +1,3 @@
-#include "core/client/producer/partitioner.hpp"
-
 #include "core/base/encoding/murmur2.hpp"
 
 #include <gtest/gtest.h>

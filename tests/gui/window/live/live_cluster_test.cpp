@@ -1,6 +1,6 @@
 // The stage of real processes.
 
-#include "core/client/producer/partitioner.hpp"
+#include "core/base/encoding/murmur2.hpp"
 #include "core/os/trace/trace_feed.hpp"
 #include "tests/gui/window/live/live_lab.hpp"
 
@@ -124,7 +124,7 @@ TEST_F(LocalClusterTest, AGroupThatStartsLateReadsTheOldRecords) {
 }
 
 TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
-    const auto index = std::size_t(client::partition_of_key(as_bytes("ana"), 3).value());
+    const auto index = std::size_t(partition_of_key(as_bytes("ana"), 3).value());
     const std::string old_leader = leader(index);
     ASSERT_TRUE(perform(gestures::Send{"you", "ana", "pizza"}));
     ASSERT_TRUE(flies("pizza you>" + old_leader));
