@@ -4,6 +4,7 @@
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/os/trace/trace_files.hpp"
+#include "core/trace/file/reader.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -43,6 +45,7 @@ std::vector<std::string> installed_names() {
 }
 
 Expected<std::string, InputError> read_content(const std::string& path) {
+    TRY(check_is_no_trace(path, "a scenario"));
     const auto content = os::read_file(path, scenario_bytes_max);
     if (!content) return Unexpected{unreadable(content.error(), "a readable scenario file")};
     return std::string(as_text(content->view()));
@@ -132,6 +135,29 @@ Expected<std::string, InputError> installed_path(const std::string& name) {
 std::string scenario_text(std::string_view content) {
     content = without_byte_order_mark(content);
     return scenario_in_link(content).value_or(std::string(content));
+}
+
+// A pipe is left alone, because its bytes could not be read a second time.
+std::optional<trace::TraceHeader> trace_header_in(const std::string& path) {
+    std::error_code error;
+    if (!fs::is_regular_file(path, error)) return std::nullopt;
+    std::ifstream file(path, std::ios::binary);
+    trace::TraceReader reader;
+    std::string piece(4'096, '\0');
+    while (file && !reader.header()) {
+        file.read(piece.data(), std::ssize(piece));
+        reader.feed(as_bytes(piece).first(static_cast<std::size_t>(file.gcount())));
+        if (!reader.next()) break;
+    }
+    return reader.header();
+}
+
+Expected<void, InputError> check_is_no_trace(const std::string& path, const char* expected) {
+    if (!trace_header_in(path)) return {};
+    return Unexpected{InputError{path,
+                                 "this is a trace",
+                                 expected,
+                                 "glasslog sim trace why explains it, and glasslog-gui shows it"}};
 }
 
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path) {

@@ -6,6 +6,7 @@
 #include "cli/common/messages.hpp"
 #include "cli/sim/guests/admission.hpp"
 #include "core/os/process.hpp"
+#include "core/trace/file/writer.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
 
 #include <optional>
@@ -38,6 +39,12 @@ Expected<std::string, InputError> installed_path(const std::string& name);
 // Returns the content of a file without its byte order mark. If it is a link to the page, returns
 // the scenario in the link.
 std::string scenario_text(std::string_view content);
+
+// Reads only the beginning of the file. Empty unless it is a regular file with a trace.
+std::optional<trace::TraceHeader> trace_header_in(const std::string& path);
+
+// Fails, and names the commands that take a trace, if the file is one.
+Expected<void, InputError> check_is_no_trace(const std::string& path, const char* expected);
 
 // An error has the name and the line of the file that contains the mistake.
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);

@@ -25,9 +25,8 @@ constexpr Nanoseconds time_of_real_directories = 1'700'000'000 * second;
 // Searches and editors write these between two runs. A guest that listed them would place its later
 // memory elsewhere, and some libraries order things by their addresses.
 bool is_unlisted(std::string_view name) {
-    return name.ends_with(".scenario") || name.ends_with(".trace") || name.ends_with(".tape") ||
-           name.ends_with(".swp") || name.ends_with('~') || name == "glasslog-failures" ||
-           name == ".pytest_cache";
+    return name.ends_with(".scenario") || name.ends_with(".trace") || name.ends_with(".swp") ||
+           name.ends_with('~') || name == "glasslog-failures" || name == ".pytest_cache";
 }
 
 // A run outside the simulator makes these, and a guest would read them. Python's own libraries keep

@@ -54,7 +54,7 @@ Expected<sim::Scenario, InputError> recorded_run(const trace::TraceHeader& heade
     if (!header.scenario) {
         return Unexpected{InputError{path,
                                      "this is not the trace of a scenario",
-                                     "a file from glasslog sim run --trace or --tape",
+                                     "a file from glasslog sim run --trace",
                                      {}}};
     }
     sim::Scenario scenario = TRY(sim::parse_scenario(header.configuration, path + ", scenario"));

@@ -3,7 +3,6 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/messages.hpp"
 #include "cli/sim/campaign.hpp"
-#include "cli/sim/course/course.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/replay/leaks.hpp"
 #include "cli/sim/scenario_file.hpp"
@@ -15,7 +14,6 @@
 #include "sim/language/parser/guest_parser.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/serve.hpp"
-#include "sim/search/tape.hpp"
 #include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
@@ -36,7 +34,6 @@ struct SimFlags {
     std::string strategy;
     int jobs = 2;
     std::string trace;
-    std::string tape;
     bool is_json = false;
     bool lists_properties = false;
     bool only_prints = false;
@@ -107,14 +104,6 @@ void suggest_explanation(const SimFlags& flags) {
     }
 }
 
-Expected<void, std::string> save_tape(const sim::TapeRecorder& recorder, const std::string& path) {
-    const auto tape = recorder.finish();
-    if (!tape) return Unexpected{std::string("the run has too many choices; shorten it")};
-    const auto written = write_output(path, as_text(*tape));
-    if (!written) return Unexpected{written.error().text()};
-    return {};
-}
-
 ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
     std::unique_ptr<os::FileSink> sink;
     if (!flags.trace.empty()) {
@@ -124,8 +113,6 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
     }
     sim::RunOptions options;
     options.sink = sink.get();
-    sim::TapeRecorder recorder;
-    if (!flags.tape.empty()) recorder.attach(options);
     if (!flags.is_json) {
         options.say = [&](Instant at, const std::string& en, const std::string& pt) {
             narrate(flags, at, en, pt);
@@ -139,9 +126,6 @@ ExitCode run_one(const sim::Scenario& scenario, const SimFlags& flags) {
     const sim::Detail detail = flags.lists_properties ? sim::Detail::full : sim::Detail::brief;
     fmt::print("{}\n", flags.is_json ? sim::report_json(report) : sim::report_text(report, detail));
     if (report.code == sim::RunCode::violated && !flags.is_json) suggest_explanation(flags);
-    if (flags.tape.empty()) return exit_of(report);
-    if (const auto saved = save_tape(recorder, flags.tape); !saved)
-        return complain("sim", "--tape: " + saved.error());
     return exit_of(report);
 }
 
@@ -163,16 +147,11 @@ ExitCode run(const SimFlags& flags) {
         return ExitCode::done;
     }
     if (flags.checks_determinism) return check_and_run(*scenario, flags);
-    const bool has_tape = !flags.tape.empty();
-    const auto apart = check_output(has_tape ? "--tape" : "--trace",
-                                    has_tape ? flags.tape : flags.trace,
-                                    {flags.file});
+    const auto apart = check_output("--trace", flags.trace, {flags.file});
     if (!apart) return complain("sim", apart.error());
     if (flags.seeds.empty()) return run_one(*scenario, flags);
     const auto seeds = parse_seeds(flags.seeds);
     if (!seeds) return complain("sim", seeds.error());
-    if (!flags.trace.empty())
-        return complain("sim", "--trace: cannot be used with --seeds; use --seed N");
     const Output text = flags.lists_properties ? Output::full_text : Output::text;
     return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : text);
 }
@@ -223,7 +202,7 @@ void add_checking_options(CLI::App& command, SimFlags& flags) {
         "--check-determinism",
         flags.checks_determinism,
         "First check that other addresses, variables and earlier runs change no event");
-    for (const char* other : {"--seeds", "--trace", "--tape"}) {
+    for (const char* other : {"--seeds", "--trace"}) {
         print->excludes(other);
         check->excludes(other);
     }
@@ -255,13 +234,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
         ->excludes(seeds);
     command->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
         ->check(CLI::Range(1, 256));
-    auto* trace = command->add_option("--trace FILE", flags->trace, "Write all events to FILE");
-    command
-        ->add_option("--tape FILE",
-                     flags->tape,
-                     "Write all events and random choices to FILE, for glasslog sim replay")
-        ->excludes(seeds)
-        ->excludes(trace);
+    command->add_option("--trace FILE", flags->trace, "Write all events to FILE")->excludes(seeds);
     command
         ->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
         ->check(CLI::IsMember({"en", "pt_BR"}));

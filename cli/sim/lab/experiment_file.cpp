@@ -2,6 +2,7 @@
 
 #include "cli/common/messages.hpp"
 #include "cli/sim/lab/carried_files.hpp"
+#include "cli/sim/scenario_file.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
 #include "sim/lab/laboratory.hpp"
@@ -61,6 +62,7 @@ Expected<os::ExitStatus, IoError> run_compiler(const ExperimentFile& file) {
 }  // namespace
 
 Expected<void, InputError> compile_experiment(const ExperimentFile& file) {
+    TRY(check_is_no_trace(file.source, "a C++ file"));
     if (const auto source = os::read_file(file.source); !source) {
         InputError error = unreadable(source.error(), "a C++ file");
         if (source.error().code == IoCode::not_found)

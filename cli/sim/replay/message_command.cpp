@@ -5,9 +5,7 @@
 #include "cli/sim/scenario_file.hpp"
 #include "core/base/text/json.hpp"
 #include "core/protocol/frame.hpp"
-#include "core/trace/file/reader.hpp"
 #include "sim/run/sent_message.hpp"
-#include "sim/search/tape.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -99,12 +97,10 @@ void print_message(const sim::SentMessage& message,
 
 // Only the header of a trace is needed, which has its scenario and seed.
 Expected<sim::Scenario, InputError> run_with_message(const MessageFlags& flags) {
-    const auto bytes = os::read_file(flags.file, trace_bytes_max);
-    const auto events = sim::trace_in(bytes ? bytes->view() : ByteView());
-    const auto file = trace::read_trace(events ? *events : ByteView());
-    if (!file) return read_run(flags.file, "", flags.seed, flags.extensions);
+    const auto header = trace_header_in(flags.file);
+    if (!header) return read_run(flags.file, "", flags.seed, flags.extensions);
     if (flags.seed) return Unexpected{InputError{"--seed", "a trace has its own seed", {}, {}}};
-    return recorded_run(file->header, flags.file, flags.extensions);
+    return recorded_run(*header, flags.file, flags.extensions);
 }
 
 ExitCode show_message(const MessageFlags& flags) {

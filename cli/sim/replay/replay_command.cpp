@@ -4,7 +4,8 @@
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/scenario_file.hpp"
 #include "core/os/trace/file_sink.hpp"
-#include "sim/search/tape.hpp"
+#include "core/timeline/query/diff.hpp"
+#include "core/trace/file/reader.hpp"
 
 #include <fmt/format.h>
 
@@ -13,71 +14,34 @@
 namespace glasslog::cli {
 namespace {
 
-constexpr std::size_t tape_bytes_max = std::size_t{2} << 30;
-
 struct ReplayFlags {
     std::string file;
-    std::string scenario;
     std::string trace;
-    bool is_onward = false;
     bool allows_guests = false;
     bool is_json = false;
     sim::Extensions extensions;
 };
 
-Expected<sim::Tape, InputError> open_tape(const std::string& path) {
-    const char* const expected = "a file from glasslog sim run --tape or --trace";
-    const auto bytes = os::read_file(path, tape_bytes_max);
+Expected<trace::TraceFile, InputError> open_recording(const std::string& path) {
+    const char* const expected = "a file from glasslog sim run --trace";
+    const auto bytes = os::read_file(path, trace_bytes_max);
     if (!bytes) return Unexpected{unreadable(bytes.error(), expected)};
-    auto tape = sim::read_tape(bytes->view());
-    if (!tape) return Unexpected{InputError{path, tape.error().text(), expected, {}}};
-    return std::move(*tape);
-}
-
-void print_replayed(const sim::Tape& tape, const sim::Replayed& replayed) {
-    if (replayed.report) fmt::print("{}", sim::report_text(*replayed.report));
-    if (!replayed.has_diverged()) {
-        return fmt::print("the replay equals the recording: {} choices, {} trace events\n",
-                          tape.choices.size(),
-                          tape.trace.events.size());
-    }
-    fmt::print("the replay (right) departs from the recording (left):\n");
-    for (const std::string& text : {replayed.choice_divergence, replayed.event_divergence}) {
-        if (!text.empty()) fmt::print("{}{}", text, text.ends_with('\n') ? "" : "\n");
-    }
-    if (!replayed.report) return fmt::print("to run to the verdict, add --onward\n");
-    if (tape.choices.empty()) return;
-    fmt::print("{} of {} choices were on the tape\n",
-               replayed.choice_count - replayed.new_choice_count,
-               replayed.choice_count);
-}
-
-Json json_of(const sim::Replayed& replayed) {
-    return {{"has_diverged", replayed.has_diverged()},
-            {"choice_divergence", replayed.choice_divergence},
-            {"event_divergence", replayed.event_divergence},
-            {"choices", replayed.choice_count},
-            {"new_choices", replayed.new_choice_count},
-            {"run", replayed.report ? Json::parse(sim::report_json(*replayed.report)) : Json()}};
+    auto file = trace::read_trace(bytes->view());
+    if (!file || file->error)
+        return Unexpected{
+            InputError{path, (file ? *file->error : file.error()).text(), expected, {}}};
+    if (file->torn_bytes > 0)
+        return Unexpected{InputError{path, "its end is missing", expected, {}}};
+    return std::move(*file);
 }
 
 ExitCode run_replay(const ReplayFlags& flags) {
-    const auto tape = open_tape(flags.file);
-    if (!tape) return complain("sim replay", tape.error());
-    const trace::TraceHeader& header = tape->trace.header;
-    const auto scenario =
-        flags.scenario.empty()
-            ? recorded_run(header,
-                           flags.file,
-                           flags.extensions,
-                           policy_of_flag(flags.allows_guests))
-            : read_run(flags.scenario,
-                       "",
-                       header.seed,
-                       flags.extensions,
-                       flags.allows_guests ? GuestPolicy::allowed : GuestPolicy::unless_link);
+    const auto recording = open_recording(flags.file);
+    if (!recording) return complain("sim replay", recording.error());
+    const GuestPolicy policy = policy_of_flag(flags.allows_guests);
+    const auto scenario = recorded_run(recording->header, flags.file, flags.extensions, policy);
     if (!scenario) return complain("sim replay", scenario.error());
-    const auto apart = check_output("--trace", flags.trace, {flags.file, flags.scenario});
+    const auto apart = check_output("--trace", flags.trace, {flags.file});
     if (!apart) return complain("sim replay", apart.error());
     std::unique_ptr<os::FileSink> sink;
     if (!flags.trace.empty()) {
@@ -85,15 +49,30 @@ ExitCode run_replay(const ReplayFlags& flags) {
         if (!created) return complain("sim replay", "--trace: " + created.error().text());
         sink = std::move(*created);
     }
-    const auto mode = flags.is_onward ? sim::ReplayMode::onward : sim::ReplayMode::strict;
-    const sim::Replayed replayed = sim::replay(*tape, *scenario, mode, sink.get());
+
+    // One event more than the recording has is enough to show a difference.
+    std::vector<trace::Event> events;
+    sim::RunOptions options;
+    options.sink = sink.get();
+    options.observe = [&](const trace::Event& event) {
+        if (events.size() <= recording->events.size()) events.push_back(event);
+    };
+    const sim::RunReport report = sim::run_scenario(*scenario, scenario->seed, std::move(options));
+    const bool has_diverged = trace::first_divergence(recording->events, events).has_value();
+    const std::string difference = has_diverged ? trace::diff_text(recording->events, events) : "";
     if (flags.is_json) {
-        fmt::print("{}\n", to_line(json_of(replayed)));
+        fmt::print("{}\n",
+                   to_line({{"has_diverged", has_diverged},
+                            {"difference", difference},
+                            {"run", Json::parse(sim::report_json(report))}}));
+    } else if (has_diverged) {
+        fmt::print("{}the replay (right) departs from the recording (left):\n{}",
+                   sim::report_text(report),
+                   difference);
     } else {
-        print_replayed(*tape, replayed);
+        fmt::print("{}the replay equals the recording\n", sim::report_text(report));
     }
-    if (replayed.has_diverged() && !flags.is_onward) return ExitCode::nondeterminism;
-    return exit_of(*replayed.report);
+    return has_diverged ? ExitCode::nondeterminism : exit_of(report);
 }
 
 }  // namespace
@@ -102,25 +81,16 @@ void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& ex
     CLI::App* command =
         sim.add_subcommand("replay", "Repeat a recorded run, and report its first difference");
     auto flags = std::make_shared<ReplayFlags>(ReplayFlags{.extensions = extensions});
-    command
-        ->add_option("file", flags->file, "A tape from sim run --tape; or a trace, with its seed")
+    command->add_option("file", flags->file, "A trace, which has its scenario and seed")
         ->required();
-    command->add_flag("--onward",
-                      flags->is_onward,
-                      "Continue after a difference, as needed for changed code");
-    command->add_option(
-        "--scenario FILE",
-        flags->scenario,
-        "Run this scenario with the recorded choices, in place of the recorded one");
     command->add_option("--trace FILE", flags->trace, "Write the events of the replay to FILE");
     add_allow_guests_flag(*command, flags->allows_guests);
     command->add_flag("--json", flags->is_json, "Print the result as JSON");
     command->footer(
-        "Examples:\n"
-        "  glasslog sim run my.scenario --seed 7 --tape run.tape\n"
-        "  glasslog sim replay run.tape\n"
-        "  glasslog sim replay run.tape --scenario mended.scenario --onward\n"
-        "Exit codes: those of glasslog sim run; 3 the replay differs, unless --onward.");
+        "Example:\n"
+        "  glasslog sim run my.scenario --seed 7 --trace run.trace\n"
+        "  glasslog sim replay run.trace\n"
+        "Exit codes: those of glasslog sim run; 3 the replay differs, as with changed code.");
     command->callback([flags, &action] { action = [flags] { return run_replay(*flags); }; });
 }
 

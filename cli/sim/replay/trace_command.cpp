@@ -14,7 +14,6 @@
 #include "sim/history/edn.hpp"
 #include "sim/search/draft.hpp"
 #include "sim/search/formats.hpp"
-#include "sim/search/tape.hpp"
 #include "sim/search/value_query.hpp"
 
 #include <fmt/format.h>
@@ -53,9 +52,7 @@ struct TraceFlags {
 Expected<trace::TraceFile, InputError> open_trace(const std::string& path) {
     const auto bytes = os::read_file(path, trace_bytes_max);
     if (!bytes) return Unexpected{unreadable(bytes.error(), "a trace file")};
-    const auto events = sim::trace_in(bytes->view());
-    if (!events) return Unexpected{InputError{path, events.error().text(), "a trace file", {}}};
-    auto file = trace::read_trace(*events);
+    auto file = trace::read_trace(bytes->view());
     if (!file) return Unexpected{InputError{path, file.error().text(), "a trace file", {}}};
     if (file->error.has_value()) {
         fmt::print(stderr, "glasslog sim trace: {}: {}\n", path, file->error->text());

@@ -19,14 +19,13 @@ REFUSAL = "the guest intruder would run a command on this computer"
 def files(terminal):
     (terminal.folder / "sent.scenario").write_text(SCENARIO)
     (terminal.folder / "link.scenario").write_text(f"https://example.org/glasslog.html#s={quote_plus(SCENARIO)}\n")
-    assert "intruder | 42" in terminal("sim run sent.scenario --tape sent.tape")
-    terminal("sim run sent.scenario --trace sent.trace")
+    assert "intruder | 42" in terminal("sim run sent.scenario --trace sent.trace")
 
 
 @pytest.mark.parametrize("line", [
     "sim run link.scenario", "sim explore link.scenario", "sim shrink link.scenario",
-    "sim fuzz --guests link.scenario", "sim replay sent.tape", "sim replay sent.trace",
-    "sim replay sent.tape --scenario link.scenario", "sim trace serve sent.scenario", "sim play sent.scenario",
+    "sim fuzz --guests link.scenario", "sim replay sent.trace",
+    "sim trace serve sent.scenario", "sim play sent.scenario",
     "sim trace message sent.scenario 1", "sim run link.scenario --check-determinism",
     "sim trace export sent.trace --jepsen",
     "up --scenario sent.scenario --data data"])
@@ -36,7 +35,7 @@ def test_a_command_refuses_guests(terminal, files, line):
 
 def test_the_user_can_read_a_file_and_then_allow_it(terminal, files):
     assert 'intruder "echo' in terminal("sim run --print link.scenario")
-    assert "the replay equals the recording" in terminal("sim replay sent.tape --allow-guests")
+    assert "the replay equals the recording" in terminal("sim replay sent.trace --allow-guests")
 
 
 def test_an_answer_cannot_add_a_guest_to_an_exercise(terminal):

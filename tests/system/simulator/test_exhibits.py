@@ -61,23 +61,23 @@ def test_the_matrix_measures_only_the_missing_cell(terminal, tmp_path):
 
 
 @pytest.mark.usefixtures("scenarios")
-def test_a_tape_replays_a_run_and_detects_a_departure(terminal):
-    terminal("sim run wrong.scenario --tape run.tape", code=1)
+def test_a_trace_replays_its_run(terminal):
+    terminal("sim run wrong.scenario --trace run.trace", code=1)
 
-    report = terminal("sim replay run.tape --trace run.trace", code=1)
-    assert "the replay equals the recording" in report
-    terminal("sim trace show run.tape --kind invariant_violated")
-    terminal("sim replay run.trace", code=1)
+    assert "the replay equals the recording" in terminal("sim replay run.trace", code=1)
 
-    report = terminal("sim replay run.tape --scenario mended.scenario", code=3)
-    assert "departs from the recording" in report
-    terminal("sim replay run.tape --scenario mended.scenario --onward")
+
+@pytest.mark.parametrize("command", ["sim run", "sim lab"])
+def test_a_trace_in_place_of_another_file_is_recognized(terminal, command):
+    terminal("sim run acks --trace run.trace")
+
+    assert "this is a trace" in terminal(command, "run.trace", code=2)
 
 
 @pytest.mark.usefixtures("scenarios")
 def test_the_history_of_a_replay_shows_the_lost_write(terminal, tmp_path):
-    terminal("sim run wrong.scenario --tape run.tape", code=1)
-    terminal("sim replay run.tape --trace run.trace", code=1)
+    terminal("sim run wrong.scenario --trace first.trace", code=1)
+    terminal("sim replay first.trace --trace run.trace", code=1)
     history = terminal.stdout("sim trace export --jepsen run.trace").splitlines()
 
     (tmp_path / "history.edn").write_text(lines(history))
