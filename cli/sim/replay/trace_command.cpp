@@ -13,7 +13,6 @@
 #include "core/trace/file/merge.hpp"
 #include "sim/history/edn.hpp"
 #include "sim/search/draft.hpp"
-#include "sim/search/formats.hpp"
 #include "sim/search/value_query.hpp"
 
 #include <fmt/format.h>
@@ -41,9 +40,6 @@ struct TraceFlags {
     std::string node;
     std::string kind;
     std::string partition;
-    bool is_jsonl = false;
-    bool is_perfetto = false;
-    bool is_shiviz = false;
     bool is_jepsen = false;
     bool shows_all = false;
     sim::Extensions extensions;
@@ -231,14 +227,7 @@ ExitCode export_events(const TraceFlags& flags) {
     if (flags.is_jepsen) return export_history(flags.files, flags.extensions);
     const auto file = open_traces(flags.files);
     if (!file) return complain("sim trace export", file.error());
-    const auto print = [](const std::string& line) { fmt::print("{}\n", line); };
-    if (flags.is_perfetto) {
-        sim::write_perfetto(file->events, print);
-    } else if (flags.is_shiviz) {
-        sim::write_shiviz(file->events, print);
-    } else {
-        write_line(trace::to_jsonl(file->events));
-    }
+    write_line(trace::to_jsonl(file->events));
     return outcome_of(*file);
 }
 
@@ -342,26 +331,11 @@ void add_show(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
 }
 
 void add_export(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
-    CLI::App* command = add_reader(trace, "export", "Print all events for other programs", *flags);
-    auto* jsonl =
-        command->add_flag("--jsonl", flags->is_jsonl, "One JSON object per line (default)");
-    auto* perfetto = command->add_flag("--perfetto", flags->is_perfetto, "A timeline for Perfetto")
-                         ->excludes(jsonl);
-    auto* shiviz =
-        command->add_flag("--shiviz", flags->is_shiviz, "A log with vector clocks for ShiViz")
-            ->excludes(jsonl)
-            ->excludes(perfetto);
-    command
-        ->add_flag("--jepsen",
-                   flags->is_jepsen,
-                   "The history of a scenario's clients, as Jepsen's history.edn")
-        ->excludes(jsonl)
-        ->excludes(perfetto)
-        ->excludes(shiviz);
-    command->footer(
-        "Examples:\n"
-        "  glasslog sim trace export --jsonl run.trace | grep log_truncated\n"
-        "  glasslog sim trace export --perfetto run.trace >run.json");
+    CLI::App* command = add_reader(trace, "export", "Print each event as a line of JSON", *flags);
+    command->add_flag("--jepsen",
+                      flags->is_jepsen,
+                      "Print the history of a scenario's clients instead, as Jepsen's history.edn");
+    command->footer("Example: glasslog sim trace export run.trace | grep log_truncated");
     command->callback([flags, &action] { action = [flags] { return export_events(*flags); }; });
 }
 

@@ -1,6 +1,5 @@
 """`glasslog sim trace why`, and what glasslog writes for other programs: the exports of a trace,
 and the grammar for editors."""
-import collections
 import json
 import re
 
@@ -16,11 +15,6 @@ def crash(terminal):
     """The trace of the lesson leader-crash."""
     terminal("sim run leader-crash --trace crash.trace")
     return "crash.trace"
-
-
-@pytest.fixture
-def events(terminal, crash):
-    return [json.loads(line) for line in terminal.stdout("sim trace export", crash).splitlines()]
 
 
 @pytest.mark.quick
@@ -51,33 +45,11 @@ def test_why_explains_a_value(terminal, crash):
     assert "did you mean 'orders-0'?" in why("hw(order-0)", code=2)
 
 
-def test_perfetto_has_each_event_and_a_flow_for_each_delivery(terminal, crash, events):
-    entries = collections.defaultdict(list)
-    for entry in json.loads(terminal.stdout("sim trace export --perfetto", crash)):
-        entries[entry["ph"]].append(entry)
+def test_the_export_has_a_line_of_json_for_each_event(terminal, crash):
+    events = [json.loads(line) for line in terminal.stdout("sim trace export", crash).splitlines()]
 
-    assert [entry["name"] for entry in entries["X"]] == [event["kind"] for event in events]
-    assert {entry["pid"] for entry in entries["X"]} == {entry["pid"] for entry in entries["M"]}
-    assert len(entries["f"]) == sum(event["kind"] == "message_delivered" for event in events) > 0
-    for start, finish in zip(entries["s"], entries["f"]):
-        assert start["id"] == finish["id"] and start["ts"] <= finish["ts"]
-
-
-def test_shiviz_has_valid_vector_clocks(terminal, crash, events):
-    expression, _, *lines = terminal.stdout("sim trace export --shiviz", crash).splitlines()
-    pattern = re.compile(expression.replace("(?<", "(?P<"))
-    clocks = collections.defaultdict(collections.Counter)
-
-    assert len(lines) == len(events)
-    for line in lines:
-        host, text, event = pattern.fullmatch(line).group("host", "clock", "event")
-        before, clock = clocks[host], collections.Counter(json.loads(text))
-        assert clock[host] == before[host] + 1 and clock >= before, line
-        assert all(count <= clocks[other][other]
-                   for other, count in clock.items() if other != host), line
-        assert (clock - before).keys() == {host} or "message_delivered" in event, line
-        clocks[host] = clock
-    assert len(clocks["b1"]) > 3
+    assert events[-1]["kind"] == "verdict"
+    assert len(events) == len(re.findall(r"  #\d+ ", terminal.stdout("sim trace show", crash)))
 
 
 def test_scenarios_survive_printing_and_have_colours(terminal, tmp_path):
