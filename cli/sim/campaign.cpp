@@ -167,14 +167,13 @@ std::string inconclusive_text(const Counts& effects, const Counts& marks) {
     return text;
 }
 
-Expected<SeedRange, InputError> parse_seeds(std::string_view text, std::uint64_t first) {
+Expected<SeedRange, InputError> parse_seeds(std::string_view text) {
     if (const std::size_t dots = text.find(".."); dots != std::string_view::npos) {
         const auto low = parse_number<std::uint64_t>(text.substr(0, dots));
         const auto high = parse_number<std::uint64_t>(text.substr(dots + 2));
         if (low && high && *low <= *high) return SeedRange{*low, *high};
     } else if (const auto count = parse_number<std::uint64_t>(text)) {
-        if (*count > 0 && *count - 1 <= UINT64_MAX - first)
-            return SeedRange{first, first + *count - 1};
+        if (*count > 0) return SeedRange{1, *count};
     }
     return Unexpected{InputError{"--seeds",
                                  fmt::format("'{}' is neither a count nor a range", text),

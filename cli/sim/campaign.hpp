@@ -25,8 +25,8 @@ struct SeedRange {
 };
 
 // Parses the option --seeds of any command: "A..B" with A <= B, or a positive count of seeds that
-// begin at `first`.
-Expected<SeedRange, InputError> parse_seeds(std::string_view text, std::uint64_t first = 1);
+// begin at 1.
+Expected<SeedRange, InputError> parse_seeds(std::string_view text);
 
 using Counts = std::map<std::string, std::uint64_t>;
 

@@ -33,7 +33,6 @@ struct DirectFlags {
     std::vector<std::string> watched;
     std::string strategy;
     std::string file;
-    bool is_listed = false;
     bool is_json = false;
     bool is_traced = false;
     bool is_shrunk = false;
@@ -129,12 +128,6 @@ ExitCode print_shrunk(const direct::Outcome<M>& outcome) {
 }
 
 // --- what the flags ask for
-
-ExitCode list_mistakes(sim::Simulation simulation) {
-    for (const sim::Mistake* const mistake : sim::mistakes_of(simulation))
-        fmt::print("{:<31}{}\n", mistake->name, mistake->about);
-    return ExitCode::done;
-}
 
 // Succeeds if the run ends as its script expects.
 template <direct::Model M>
@@ -237,7 +230,6 @@ ExitCode explore_all_runs(const direct::ExploreOptions& options, const DirectFla
 
 template <direct::Model M>
 ExitCode run_model(const DirectFlags& flags) {
-    if (flags.is_listed) return list_mistakes(M::simulation);
     if (!flags.file.empty()) return replay_script<M>(flags);
     const auto options = explore_options<M>(flags);
     if (!options) return complain(direct_path<M>(), options.error());
@@ -258,10 +250,10 @@ void add_model_flags(CLI::App& command, DirectFlags& flags) {
     command.add_option("--jobs N", flags.jobs, "Parallel processes for --seeds")
         ->capture_default_str()
         ->check(CLI::Range(1, 256));
-    auto* const mistake = command.add_option("--mistake,--rule NAME",
-                                             flags.mistakes,
-                                             "Plant a known mistake, to see which property fails");
-    command.add_flag("--list", flags.is_listed, "List the mistakes that --mistake accepts");
+    auto* const mistake =
+        command.add_option("--mistake NAME",
+                           flags.mistakes,
+                           "Plant a mistake that glasslog reference mistakes lists");
     auto* const watch =
         command.add_option("--watch PROPERTY", flags.watched, "Check only this property");
     command.add_option("--strategy NAME",
@@ -360,7 +352,7 @@ void add_direct_command(CLI::App& sim, Action& action) {
         "Examples:\n"
         "  glasslog sim direct raft --exhaustive --depth 12\n"
         "  glasslog sim direct partitions --seeds 1..100 --mistake hw-truncation-loss\n"
-        "  glasslog sim direct zookeeper --list\n"
+        "  glasslog sim direct zookeeper --seeds 100\n"
         "  glasslog sim direct elections --voters 3 --loss 10");
 }
 

@@ -109,8 +109,8 @@ Outcome run_exhibit(const ExhibitFlags& flags, const std::vector<Exhibit>& exhib
             InputError{"--print",
                        "the search of a direct simulation is not a scenario",
                        {},
-                       fmt::format("run glasslog sim {} --seeds 1..1000 --rule {}",
-                                   specimen.depth == "raft" ? "direct" : "partitions",
+                       fmt::format("run glasslog sim direct {} --mistake {}",
+                                   specimen.depth,
                                    exhibit.wrong.substr(exhibit.wrong.find(' ') + 1))}};
     }
     if (!flags.printed.empty()) {
@@ -267,7 +267,7 @@ void add_exhibits_command(CLI::App& sim, Action& action) {
     command = exhibits->add_subcommand("check", "Check that each fails with its bug, and only so");
     command->add_option("names", flags->names, "Exhibits (default: all)");
     command->add_option("--seeds N|A..B", flags->seeds, "Random runs of each without its bug");
-    command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
+    command->add_option("--jobs N", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
     command->add_flag("--json", flags->is_json, "Print a JSON object for each exhibit");
     add_command(command, flags, action, check_exhibits)
@@ -281,7 +281,7 @@ void add_exhibits_command(CLI::App& sim, Action& action) {
         ->required();
     command->add_option("--seconds S", flags->seconds, "CPU time of a cell at most (default: 60)")
         ->check(CLI::Range(1, 1'000));
-    command->add_option("--jobs J", flags->job_count, "Parallel processes (default: 2)")
+    command->add_option("--jobs N", flags->job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
     add_command(command, flags, action, measure_exhibits)
         ->footer(

@@ -1,5 +1,6 @@
 #include "cli/sim/explore/results.hpp"
 
+#include "cli/common/messages.hpp"
 #include "core/base/random.hpp"
 #include "core/os/process.hpp"
 
@@ -17,10 +18,6 @@ constexpr std::size_t shown_shapes_max = 3;
 constexpr std::size_t kept_seeds_max = 100;
 constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // for one run
 
-std::string counted(std::uint64_t count, const char* noun) {
-    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-}
-
 std::string time_text(std::int64_t ms) {
     const std::int64_t seconds = ms / 1'000;
     if (seconds < 600) return fmt::format("{} s", seconds);
@@ -30,8 +27,7 @@ std::string time_text(std::int64_t ms) {
 
 // The options that repeat the run.
 std::string arguments_of(const RunResult& run) {
-    if (run.is_generated())
-        return fmt::format("{} --first-seed {} --seeds 1", run.scenario, run.key.seed);
+    if (run.is_generated()) return fmt::format("{0} --seeds {1}..{1}", run.scenario, run.key.seed);
     return fmt::format("{} --strategy {} --seed {}", run.scenario, run.key.strategy, run.key.seed);
 }
 

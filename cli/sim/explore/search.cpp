@@ -107,17 +107,9 @@ Expected<Duration, InputError> parse_minutes(const std::string& text) {
 }
 
 Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& exploration) {
-    exploration.first_seed = flags.first_seed.value_or(1);
     if (!flags.minutes.empty()) exploration.seed_count = searched_seeds_max;
     if (!flags.seeds) return {};
-    const SeedRange seeds = TRY(parse_seeds(*flags.seeds, exploration.first_seed));
-    if (flags.first_seed && seeds.first != *flags.first_seed) {
-        return Unexpected{
-            InputError{"--first-seed",
-                       fmt::format("the range {} begins at another seed", *flags.seeds),
-                       "a count in --seeds",
-                       {}}};
-    }
+    const SeedRange seeds = TRY(parse_seeds(*flags.seeds));
     if (seeds.first == 0 || seeds.last > std::uint64_t{INT64_MAX} ||
         seeds.last - seeds.first >= std::uint64_t{searched_seeds_max}) {
         return Unexpected{
@@ -148,10 +140,8 @@ void add_summary_flags(CLI::App& command, SummaryFlags& flags) {
 
 void add_effort_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
     command.add_option("--seeds N|A..B", flags.seeds, about_seeds);
-    command.add_option("--first-seed N", flags.first_seed, "The first of N seeds (default: 1)")
-        ->check(CLI::Range(1, INT64_MAX - searched_seeds_max));
     command.add_option("--minutes M", flags.minutes, "Stop after this time, such as 0.5 or 60");
-    command.add_option("--jobs J", flags.job_count, "Parallel processes (default: 2)")
+    command.add_option("--jobs N", flags.job_count, "Parallel processes (default: 2)")
         ->check(CLI::Range(1, 256));
     command
         .add_option("--run-seconds S",

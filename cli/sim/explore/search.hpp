@@ -21,7 +21,6 @@ struct SummaryFlags {
 
 struct SearchFlags {
     std::optional<std::string> seeds;
-    std::optional<std::uint64_t> first_seed;
     std::string minutes;
     int job_count = 2;
     int run_seconds = 600;

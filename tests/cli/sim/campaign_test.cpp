@@ -32,10 +32,9 @@ std::string summary(const RunSeed& run, SeedRange seeds, ExitCode expected) {
 
 TEST(CampaignTest, SeedsAreACountOrARange) {
     EXPECT_THAT(parse_seeds("20").value(), testing::FieldsAre(1U, 20U));
-    EXPECT_THAT(parse_seeds("20", 101).value(), testing::FieldsAre(101U, 120U));
     EXPECT_THAT(parse_seeds("7..9").value(), testing::FieldsAre(7U, 9U));
-    for (const char* const text : {"", "0", "-1", "9..1", "1..", "many", "18446744073709551615"})
-        EXPECT_FALSE(parse_seeds(text, 2).has_value()) << text;
+    for (const char* const text : {"", "0", "-1", "9..1", "1..", "many", "18446744073709551616"})
+        EXPECT_FALSE(parse_seeds(text).has_value()) << text;
 }
 
 TEST(CampaignTest, RunsEverySeedOnce) {

@@ -85,8 +85,8 @@ def test_the_faults_of_sim_fuzz(terminal, options, client):
     (terminal.folder / "shop.scenario").write_text(shop(client, orders=40, gap_ms=150, topic_settings=settings))
     before = children_cpu_seconds()
     summary = json.loads(terminal.stdout(
-        "sim fuzz --guests shop.scenario --json --out results --run-seconds 300 --shrink-seconds 0 --first-seed",
-        options.seed, "--seeds", options.count(100, 1000), code=None))
+        "sim fuzz --guests shop.scenario --json --out results --run-seconds 300 --shrink-seconds 0 --seeds",
+        f"{options.seed}..{options.seed + options.count(100, 1000) - 1}", code=None))
     failures = {failure["name"]: failure["seeds"] for failure in summary["failures"]}
     print(f"\n{client}: {summary['runs']} runs, {summary['chaos']['injected']['generated']} random faults, "
           f"{children_cpu_seconds() - before:.0f} CPU-s; failures: {failures}")

@@ -67,6 +67,14 @@ def test_a_trace_replays_its_run(terminal):
     assert "the replay equals the recording" in terminal("sim replay run.trace", code=1)
 
 
+def test_the_hint_for_the_search_of_a_direct_exhibit_is_a_command(terminal):
+    hint = terminal("sim exhibits run kraft-no-flush --print search", code=2)
+
+    command = re.search(r"run glasslog (sim .*)", hint).group(1)
+
+    assert "seed 1: " in terminal(command, "--seed", 1, code=None)
+
+
 @pytest.mark.parametrize("command", ["sim run", "sim lab"])
 def test_a_trace_in_place_of_another_file_is_recognized(terminal, command):
     terminal("sim run acks --trace run.trace")

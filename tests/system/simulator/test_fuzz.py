@@ -33,7 +33,7 @@ def test_a_complete_search_needs_nothing_that_no_seed_can_reach(terminal):
 
 @pytest.mark.quick
 def test_a_printed_scenario_repeats_the_run(terminal, tmp_path):
-    terminal("sim fuzz --focus tiers --first-seed 3 --seeds 1 --out results")
+    terminal("sim fuzz --focus tiers --seeds 3..3 --out results")
     (tmp_path / "three.scenario").write_text(terminal("sim fuzz --focus tiers --print 3"))
 
     run = summary(terminal, "sim run three.scenario", code=None)

@@ -181,3 +181,9 @@ def test_direct_shrinks_the_first_of_several_seeds_that_fails(terminal, tmp_path
 
     assert len((tmp_path / "short.direct").read_text().splitlines()) < 100
     assert "as expected" in terminal("sim direct raft --replay short.direct")
+
+
+def test_the_plot_of_elections_fails_if_one_finds_no_leader(terminal):
+    output = terminal("sim direct elections --count 1 --voters 9 --loss 80", code=1)
+
+    assert "has found no leader; lose fewer messages" in output
