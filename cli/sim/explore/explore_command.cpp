@@ -3,7 +3,6 @@
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/search.hpp"
 #include "cli/sim/scenario_file.hpp"
-#include "core/base/text/parse.hpp"
 
 #include <fmt/format.h>
 
@@ -71,36 +70,22 @@ ExitCode run_explore(const ExploreFlags& flags) {
     return stop.value_or(code);
 }
 
-// The names of the files show into how many parts a campaign was split.
-void report_missing_parts(const std::vector<std::string>& directories) {
-    std::map<std::uint64_t, std::set<std::uint64_t>> numbers;  // by the count of parts
-    for (const std::string& directory : directories) {
-        std::error_code error;
-        std::filesystem::recursive_directory_iterator at(directory, error);
-        for (; !error && at != std::filesystem::end(at); at.increment(error)) {
-            const std::string name = at->path().filename();
-            const std::vector<std::string_view> words = split_list(name, '-');
-            if (words.size() < 4 || words[0] != "part") continue;
-            const auto part = parse_part(fmt::format("{}/{}", words[1], words[3]));
-            if (part) numbers[part->count].insert(part->number);
-        }
-    }
-    for (const auto& [count, present] : numbers) {
-        if (present.size() < count)
-            fmt::print(stderr, "only {} of {} parts are here\n", present.size(), count);
-    }
-}
-
 ExitCode run_report(const std::vector<std::string>& directories, SummaryFlags flags) {
     Summary summary;
+    std::map<std::uint64_t, std::set<std::uint64_t>> parts;  // their numbers, by their count
     for (const std::string& directory : directories) {
-        const auto invalid =
-            read_results(directory, [&](const RunResult& one) { summary.add(one); });
+        const auto invalid = read_results(directory, [&](const RunResult& one) {
+            summary.add(one);
+            parts[one.part.count].insert(one.part.number);
+        });
         if (!invalid) return complain("sim report", invalid.error().text());
         if (*invalid > 0)
             fmt::print(stderr, "{}: {} invalid lines are ignored\n", directory, *invalid);
     }
-    report_missing_parts(directories);
+    for (const auto& [count, numbers] : parts) {
+        if (numbers.size() < count)
+            fmt::print(stderr, "only {} of {} parts are here\n", numbers.size(), count);
+    }
     if (summary.run_count() > 0) return print_summary(summary, flags);
     return complain("sim report",
                     "there are no results; glasslog sim explore --out DIR writes them");

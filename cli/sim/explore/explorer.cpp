@@ -187,6 +187,7 @@ private:
             result = plan(ended.job).result;
             result->failure = failure_of(ended);
         }
+        result->part = exploration_.part;
         summary_.add(*result);
         if (exploration_.on_result) exploration_.on_result(*result);
     }

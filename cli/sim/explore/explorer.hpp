@@ -15,12 +15,6 @@ struct NamedScenario {
     sim::Scenario scenario;
 };
 
-// `--part 2/5`: every fifth run, beginning with the second.
-struct Part {
-    std::uint64_t number = 1;
-    std::uint64_t count = 1;
-};
-
 struct Exploration {
     std::vector<NamedScenario> scenarios;
     sim::Strategy strategy = sim::Strategy::portfolio;

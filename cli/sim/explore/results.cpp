@@ -71,6 +71,8 @@ std::string line_of(const RunResult& result) {
               {"faults", result.effects},
               {"sometimes", result.marks},
               {"coverage", result.coverage}};
+    if (result.part.count > 1)
+        json["part"] = {{"number", result.part.number}, {"count", result.part.count}};
     if (result.is_unacknowledged) json["is_unacknowledged"] = true;
     if (result.is_diverged) json["is_diverged"] = true;
     if (!result.refusal.empty()) json["refusal"] = result.refusal;
@@ -98,6 +100,7 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("faults").get_to(result.effects);
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
+    if (json.contains("part")) result.part = {json["part"].at("number"), json["part"].at("count")};
     result.is_unacknowledged = json.value("is_unacknowledged", false);
     result.is_diverged = json.value("is_diverged", false);
     result.refusal = json.value("refusal", "");

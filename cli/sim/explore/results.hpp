@@ -34,6 +34,12 @@ struct RunKey {
     friend auto operator<=>(const RunKey&, const RunKey&) = default;
 };
 
+// `--part 2/5`: every fifth run, beginning with the second.
+struct Part {
+    std::uint64_t number = 1;
+    std::uint64_t count = 1;
+};
+
 struct RunResult {
     RunKey key;
     std::string scenario;  // its path, or the words after `sim` that generate it
@@ -49,6 +55,7 @@ struct RunResult {
     std::string shape;         // the causal shape of the failure
     std::string refusal;       // why a guest cannot be simulated
     bool is_diverged = false;  // a second run with this key had other events
+    Part part;                 // of the search that has made the run
 
     bool is_generated() const { return key.strategy == generated_strategy; }
 };

@@ -106,6 +106,17 @@ Expected<Duration, InputError> parse_minutes(const std::string& text) {
                                  {}}};
 }
 
+Expected<Part, InputError> parse_part(std::string_view text) {
+    const std::size_t slash = std::min(text.find('/'), text.size());
+    const auto number = parse_number<std::uint32_t>(text.substr(0, slash));
+    const auto count = parse_number<std::uint32_t>(text.substr(std::min(slash + 1, text.size())));
+    if (number && count && *number >= 1 && *number <= *count) return Part{*number, *count};
+    return Unexpected{InputError{"--part",
+                                 fmt::format("'{}' is not a part", text),
+                                 "I/N with I from 1 to N",
+                                 "for example --part 2/5"}};
+}
+
 Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& exploration) {
     if (!flags.minutes.empty()) exploration.seed_count = searched_seeds_max;
     if (!flags.seeds) return {};
@@ -165,17 +176,6 @@ Expected<void, InputError> check_search_flags(const SearchFlags& flags) {
     Exploration unused;
     TRY(parse_minutes(flags.minutes));
     return apply_search_flags(flags, unused);
-}
-
-Expected<Part, InputError> parse_part(std::string_view text) {
-    const std::size_t slash = std::min(text.find('/'), text.size());
-    const auto number = parse_number<std::uint32_t>(text.substr(0, slash));
-    const auto count = parse_number<std::uint32_t>(text.substr(std::min(slash + 1, text.size())));
-    if (number && count && *number >= 1 && *number <= *count) return Part{*number, *count};
-    return Unexpected{InputError{"--part",
-                                 fmt::format("'{}' is not a part", text),
-                                 "I/N with I from 1 to N",
-                                 "for example --part 2/5"}};
 }
 
 std::optional<ExitCode> run_search(const char* command,

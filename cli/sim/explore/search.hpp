@@ -40,9 +40,6 @@ void add_search_options(CLI::App& command, SearchFlags& flags, const std::string
 // run_search() makes the same checks, so this is for a command that has work to do before it.
 Expected<void, InputError> check_search_flags(const SearchFlags& flags);
 
-// Parses "2/5".
-Expected<Part, InputError> parse_part(std::string_view text);
-
 // While it exists, SIGINT and SIGTERM wait, so that the summary is printed.
 class HeldSignals {
 public:

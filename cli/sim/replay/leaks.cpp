@@ -189,22 +189,20 @@ private:
         };
         JobResult result;
         const auto ran = run_jobs({.run = work, .take = [&](JobResult one) { result = one; }});
-        const std::string trapped = trap_report(result.errors);
-        if (trapped.empty()) {
+        if (result.notes.empty()) {
             detection.text = result.line.value_or("its process " + result.status);
             if (!ran && !result.line) detection.text = ran.error().text();
             if (!detection.text.empty()) detection.result = Detected::unavailable;
             return detection;
         }
-        const std::size_t line_end = trapped.find('\n');
         const std::size_t seen = std::min<std::size_t>(std::uint64_t{count.value()}, plain_.size());
         detection.result = Detected::leak;
         detection.event = seen + 1;
-        detection.text = fmt::format("{} after event {}:\n{}\ncall stack, for addr2line -fCe:{}",
-                                     trapped.substr(0, line_end),
+        detection.text = fmt::format("{} after event {}:\n{}\ncall stack, for addr2line -fCe:\n{}",
+                                     trim(result.notes),
                                      seen,
                                      last_event_text(seen),
-                                     trapped.substr(line_end));
+                                     result.errors);
         return detection;
     }
 

@@ -1,5 +1,6 @@
 #include "cli/sim/replay/trap.hpp"
 
+#include "cli/sim/workers.hpp"
 #include "core/base/security/sha2.hpp"
 
 #include <fmt/format.h>
@@ -20,8 +21,6 @@
 
 namespace glasslog::cli {
 namespace {
-
-constexpr std::string_view trap_prefix = "trap: ";
 
 constexpr std::array harmless_calls{SYS_brk,
                                     SYS_mmap,
@@ -68,9 +67,8 @@ void report_trap(int signal, siginfo_t* info, void* /*context*/) {
         signal == SIGSYS
             ? fmt::format("{} (system call {})", purpose_of(info->si_syscall), info->si_syscall)
             : "reads the clock, or invalid memory";
-    const std::string line = fmt::format("{}it {}\n", trap_prefix, what);
+    send_note("it " + what);
     std::array<void*, 8> frames{};
-    if (::write(STDERR_FILENO, line.data(), line.size()) < 0) _exit(1);
     const int depth = backtrace(frames.data(), frames.size());
     if (depth > 2) backtrace_symbols_fd(frames.data() + 2, depth - 2, STDERR_FILENO);
     _exit(1);
@@ -119,11 +117,6 @@ bool trap_real_world() {
     const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
            prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
-}
-
-std::string trap_report(const std::string& errors) {
-    const std::size_t at = errors.find(trap_prefix);
-    return at == std::string::npos ? "" : errors.substr(at + trap_prefix.size());
 }
 
 }  // namespace glasslog::cli
