@@ -92,6 +92,20 @@ Expected<ScenarioFile, InputError> expand(const From& from, const std::string& p
     return Unexpected{std::move(error)};
 }
 
+// Finds a lesson or an exercise by its number in the course, such as "2.1".
+Expected<std::string, InputError> numbered_path(const std::string& number) {
+    for (const std::string& name : installed_names()) {
+        if (name.starts_with("twins/")) continue;
+        const std::string path = fmt::format("{}/{}.scenario", lessons_directory(), name);
+        const auto file = read_scenario_file(path);
+        const sim::CoursePosition course = file ? file->scenario.course : sim::CoursePosition();
+        if (course.session > 0 && fmt::format("{}.{}", course.session, course.position) == number)
+            return path;
+    }
+    return Unexpected{InputError{.what = fmt::format("no lesson has the number {}", number),
+                                 .hint = "glasslog sim course lessons lists them"}};
+}
+
 }  // namespace
 
 std::optional<std::string> source_tree() {
@@ -176,10 +190,13 @@ Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path) {
 
 Expected<sim::Scenario, InputError> read_scenario(const std::string& given, GuestPolicy policy) {
     std::error_code error;
-    const bool is_name = given.find('.') == given.npos && !given.starts_with('/') &&
-                         (!fs::exists(given, error) || os::is_directory(given));
+    const bool is_file = fs::exists(given, error) && !os::is_directory(given);
     Expected<std::string, InputError> path = given;
-    if (is_name) path = installed_path(given);
+    if (!is_file && given.find_first_not_of("0123456789.") == given.npos) {
+        path = numbered_path(given);
+    } else if (!is_file && given.find('.') == given.npos && !given.starts_with('/')) {
+        path = installed_path(given);
+    }
     if (!path) {
         const InputError& unknown = path.error();
         return Unexpected{InputError{"SCENARIO", unknown.what, unknown.expected, unknown.hint}};

@@ -49,7 +49,8 @@ Expected<void, InputError> check_is_no_trace(const std::string& path, const char
 // An error has the name and the line of the file that contains the mistake.
 Expected<ScenarioFile, InputError> read_scenario_file(const std::string& path);
 
-// `given` is a path or, if there is no such file, a name as for installed_path().
+// `given` is a path or, if there is no such file, the number of a lesson, or a name as for
+// installed_path().
 Expected<sim::Scenario, InputError> read_scenario(const std::string& given,
                                                   GuestPolicy policy = GuestPolicy::refused);
 

@@ -2,6 +2,7 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/sim/course/course.hpp"
+#include "cli/sim/explore/commands.hpp"
 #include "core/base/text/json.hpp"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ struct LessonsFlags {
     std::string directory;
     bool lists_exercises = false;
     bool is_json = false;
-    std::string language = "en";
+    std::string language;
 };
 
 std::string lesson_json(const Lesson& lesson) {
@@ -38,12 +39,14 @@ std::string lesson_json(const Lesson& lesson) {
         .done();
 }
 
-std::string lesson_line(const Lesson& lesson, const std::string& language) {
+// Other commands accept the name as it is printed.
+std::string lesson_line(const Lesson& lesson, const LessonsFlags& flags) {
     const sim::Scenario& scenario = lesson.scenario;
     const auto [session, position] = scenario.course;
-    const bool is_portuguese = language == "pt_BR" && !scenario.title_pt.empty();
-    return fmt::format("{:<5} {:<20} {:>2} min  {}\n",
+    const bool is_portuguese = flags.language == "pt_BR" && !scenario.title_pt.empty();
+    return fmt::format("{:<5} {}{:<20} {:>2} min  {}\n",
                        session == 0 ? "-" : fmt::format("{}.{}", session, position),
+                       flags.lists_exercises ? "exercises/" : "",
                        lesson.name,
                        scenario.minutes,
                        is_portuguese ? scenario.title_pt : scenario.title);
@@ -58,7 +61,7 @@ ExitCode list_lessons(const LessonsFlags& flags) {
         complain("sim course lessons", error);
     std::vector<std::string> items;
     for (const Lesson& lesson : course->lessons)
-        items.push_back(flags.is_json ? lesson_json(lesson) : lesson_line(lesson, flags.language));
+        items.push_back(flags.is_json ? lesson_json(lesson) : lesson_line(lesson, flags));
     if (flags.is_json) {
         fmt::print("[{}]\n", fmt::join(items, ",\n "));
     } else {
@@ -76,8 +79,7 @@ void add_lessons_command(CLI::App& course, Action& action) {
     command->add_option("directory",
                         flags->directory,
                         "Directory of scenario files (default: the lessons of this program)");
-    command->add_option("--lang LANGUAGE", flags->language, "Language of the titles: en or pt_BR")
-        ->check(CLI::IsMember({"en", "pt_BR"}));
+    add_language_option(*command, flags->language);
     command->add_flag("--exercises", flags->lists_exercises, "List the exercises instead");
     command->add_flag("--json",
                       flags->is_json,

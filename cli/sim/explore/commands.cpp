@@ -109,6 +109,12 @@ Expected<sim::Scenario, InputError> read_run(const std::string& file,
                                  {}}};
 }
 
+void add_language_option(CLI::App& command, std::string& language) {
+    language = os::environment("LANG").starts_with("pt") ? "pt_BR" : "en";
+    command.add_option("--lang LANGUAGE", language, "en or pt_BR (default: the one in LANG)")
+        ->check(CLI::IsMember({"en", "pt_BR"}));
+}
+
 void add_properties_flag(CLI::App& command, bool& is_set) {
     command.add_flag("--properties",
                      is_set,

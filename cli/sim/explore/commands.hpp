@@ -63,6 +63,9 @@ Expected<void, InputError> check_output(const std::string& option,
 // A run that holds also fails if its trace is incomplete.
 ExitCode exit_of(const sim::RunReport& report);
 
+// Adds --lang. As in the window, its default is the language in LANG.
+void add_language_option(CLI::App& command, std::string& language);
+
 // Adds --properties, which asks for the standing of every property.
 void add_properties_flag(CLI::App& command, bool& is_set);
 

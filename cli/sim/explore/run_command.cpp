@@ -40,7 +40,7 @@ struct SimFlags {
     bool checks_determinism = false;
     std::vector<std::string> other_builds;
     bool allows_guests = false;
-    std::string language = "en";
+    std::string language;
     sim::Extensions extensions;
 };
 
@@ -235,9 +235,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
     command->add_option("--jobs N", flags->jobs, "Parallel processes for --seeds (default: 2)")
         ->check(CLI::Range(1, 256));
     command->add_option("--trace FILE", flags->trace, "Write all events to FILE")->excludes(seeds);
-    command
-        ->add_option("--lang LANGUAGE", flags->language, "Language of the narration: en or pt_BR")
-        ->check(CLI::IsMember({"en", "pt_BR"}));
+    add_language_option(*command, flags->language);
     add_properties_flag(*command, flags->lists_properties);
     command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
     add_checking_options(*command, *flags);

@@ -24,7 +24,7 @@ namespace {
 struct PlayFlags {
     std::string file;
     std::optional<std::uint64_t> seed;
-    std::string language = "en";
+    std::string language;
     std::string colour = "auto";
     std::optional<int> width;
     bool is_quiz = false;
@@ -162,11 +162,10 @@ void add_play_command(CLI::App& sim, Action& action) {
     CLI::App* command =
         sim.add_subcommand("play", "Show a run as a timeline, with a column for each node");
     auto flags = std::make_shared<PlayFlags>();
-    command->add_option("scenario", flags->file, "Scenario file, or the name of a lesson")
+    command->add_option("scenario", flags->file, "Scenario file, or the name or number of a lesson")
         ->required();
     command->add_option("--seed N", flags->seed, "Random seed (default: the one in the scenario)");
-    command->add_option("--lang LANGUAGE", flags->language, "Language: en or pt_BR")
-        ->check(CLI::IsMember({"en", "pt_BR"}));
+    add_language_option(*command, flags->language);
     command->add_flag("--quiz", flags->is_quiz, "Wait for your answer to each question");
     command
         ->add_option("--color WHEN",

@@ -73,6 +73,16 @@ def test_a_name_is_a_lesson_unless_there_is_such_a_file(sim):
     assert ":1:1:" in sim("run", write("power-loss", "x"), code=2).stderr
 
 
+def test_a_lesson_plays_by_its_number_in_the_language_of_the_environment(terminal):
+    first = json.loads(terminal.stdout("sim course lessons --json"))[0]
+    portuguese = os.environ | {"LANG": "pt_BR.UTF-8"}
+
+    assert first["title_pt"] in terminal("sim course lessons", env=portuguese)
+    assert first["title_pt"] in terminal("sim play 1.1", env=portuguese)
+    assert "no lesson has the number 99.1" in terminal("sim play 99.1", code=2)
+    assert " exercises/one-copy " in terminal("sim course lessons --exercises")
+
+
 def test_from_gives_the_run_of_the_joined_texts(sim):
     rest = "change shop acks=all\nseed 5\n"
     joined = failure_of(sim, (LESSONS / "twins/acks.scenario").read_text("utf-8") + rest)
