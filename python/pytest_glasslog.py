@@ -61,11 +61,12 @@ class Glasslog:
             pytest.fail("the broker did not start; see its standard error", pytrace=False)
         return address
 
-    def test(self, command, *others, check=None, services=(), topics=None, env=None, **options):
+    def test(self, command, *others, check=None, services=(), topics=None, env=None, cwd=".", **options):
         """Searches for a failure of the programs, as `glasslog sim test` does.
 
-        `topics` maps names to numbers of partitions. Further keywords are options of that command,
-        such as `seeds=20` or `exactly_once=True`. Returns what it prints with --json.
+        `topics` maps names to numbers of partitions. The programs run in `cwd`, which is relative to
+        the folder of the test. Further keywords are options of that command, such as `seeds=20` or
+        `exactly_once=True`. Returns what it prints with --json.
         """
         if not all(isinstance(one, dict) for one in (topics or {}, env or {})):
             raise TypeError('topics and env are dicts, such as {"orders": 3} and {"LEVEL": "debug"}')
@@ -75,15 +76,16 @@ class Glasslog:
         words += [f"--topic={name}:{count}" for name, count in (topics or {}).items()]
         words += [f"--env={name}={value}" for name, value in (env or {}).items()]
         result = self._json("test", *words, *self._flags(options), f"--out={self._out}", "--json",
-                            "--", _command_line(command))
+                            "--", _command_line(command), cwd=cwd)
         if result["code"] != 0:
             pytest.fail(f"{result['verdict']}\n\n{result['text']}", pytrace=False)
         return result
 
     def explore(self, scenario, **options):
         """Searches the seeds of a scenario file, as `glasslog sim explore` does, and shrinks the
-        first failure. Keywords are options of that command; the default is `seeds=100`."""
-        words = ["explore", scenario, "--first-failure", *self._flags({"seeds": 100, **options})]
+        first failure. Keywords are options of that command; the default is `seeds=100`, unless there are `minutes`."""
+        limit = {} if "minutes" in options else {"seeds": 100}
+        words = ["explore", scenario, "--first-failure", *self._flags(limit | options)]
         result = self._json(*words, "--json")
         if result["code"] == 1:
             pytest.fail(self._shrink(result["failures"][0]), pytrace=False)
@@ -109,12 +111,12 @@ class Glasslog:
         return [f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}")
                 for name, value in options.items() if value is not False and value is not None]
 
-    def _run(self, *words):
-        return subprocess.run([self._program, "sim", *map(str, words)], cwd=self._folder, text=True,
+    def _run(self, *words, cwd="."):
+        return subprocess.run([self._program, "sim", *map(str, words)], cwd=self._folder / cwd, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True, check=False)
 
-    def _json(self, *words):
-        done = self._run(*words)
+    def _json(self, *words, cwd="."):
+        done = self._run(*words, cwd=cwd)
         if not done.stdout:
             pytest.fail(done.stderr or f"glasslog exited with {done.returncode}", pytrace=False)
         return json.loads(done.stdout)

@@ -117,8 +117,12 @@ void Kernel::boot() {
     const InodePtr null = FileSystem::entry(FileSystem::entry(site_.files.root(), "dev"), "null");
     if (null) process->descriptors[0] = {std::make_shared<InodeFile>(null, surroundings_)};
     for (const int stream : {1, 2}) {
-        process->descriptors[stream] = {std::make_shared<Output>(
-            [this, stream](std::string_view bytes) { observer_.on_output(stream, bytes); })};
+        process->descriptors[stream] = {
+            std::make_shared<Output>([this, stream](std::string_view bytes) {
+                observer_.on_output(stream, bytes);
+                // A step that waits for this line must strike before the guest's next call.
+                tracer_.pages().clock().limit = now() - 1;
+            })};
     }
     tracer_.pages().clock().monotonic_offset = uptime_at_start;
     begin_program(threads_.emplace_back(Thread{process, *tracee, first_process_}), "/bin/sh");

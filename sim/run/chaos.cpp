@@ -190,7 +190,8 @@ void ChaosPlay::see(const trace::Event& event) {
 }
 
 // The fault strikes the sender if that is a target, and else the receiver. A fault of a link
-// strikes the link of the message.
+// strikes the link of the message. The faults of one line strike together, so they take one place
+// in its budget.
 void ChaosPlay::see_message(Line& line, const trace::Event& event) {
     const auto sent = trace::decode<trace::kinds::MessageSent>(event);
     if (!sent || sent->api_key != line.chaos.api_key || sent->to == no_node ||
@@ -207,8 +208,12 @@ void ChaosPlay::see_message(Line& line, const trace::Event& event) {
     line.waits_for_message = !line.chaos.is_once;
     // A `chaos at` line cannot name a client of the simulator itself.
     if (peer == node || peer == "admin" || peer == "operator") peer = other_nodes_word;
-    world_.at(event.time + Duration::nanoseconds(1),
-              [this, &line, &kind, target, peer] { strike(line, kind, target, peer); });
+    world_.at(event.time + Duration::nanoseconds(1), [this, &line, target, peer] {
+        for (const ChaosKind& one : line.chaos.kinds) {
+            if (!strike(line, one, target, peer)) return;
+            if (&one != &line.chaos.kinds.back()) line.budget->erase(line.nodes[target]);
+        }
+    });
 }
 
 // The fault strikes the node of the event or its peer, at once or within a round trip. A message

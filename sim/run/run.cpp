@@ -436,8 +436,8 @@ RunReport Run::finish() {
     Parts& parts = *parts_;
     run_until(Instant() + parts.scenario.end);
     RunReport report;
-    report.simulated = world().now() - Instant();
     if (!parts.is_aborted) parts.check_final_state();
+    report.simulated = world().now() - Instant();
     parts.end_of_run(report);
     return report;
 }

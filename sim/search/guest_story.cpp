@@ -80,7 +80,10 @@ public:
                              commit->topic,
                              commit->partition));
         }
+        if (const auto removed = trace::decode<trace::kinds::MemberRemoved>(event))
+            see_removal(event, *removed);
         if (!guests_.contains(name)) return;
+        if (event.kind.value() == trace::kinds::NodeCrashed::kind.number) see_crash(name);
         if (const auto exit = trace::decode<trace::kinds::GuestExited>(event))
             see_exit(name, event, exit->cause);
         note(name, event, deed_of_guest(event, names_));
@@ -123,6 +126,24 @@ private:
             remember(own.lines, incident, lines_before_failure);
     }
 
+    void see_crash(const std::string& name) {
+        for (const auto& [member, guest] : members_) {
+            if (guest == name) crashed_members_.insert(member);
+        }
+    }
+
+    // A restarted guest seems to be idle for as long as its group waits for the earlier process.
+    void see_removal(const trace::Event& event, const trace::kinds::MemberRemoved& removed) {
+        if (crashed_members_.erase(removed.member) == 0) return;
+        found_.push_back(
+            {event.time,
+             event.id,
+             fmt::format("The group {} has waited until now for the crashed process of {}: {}",
+                         removed.group,
+                         members_[removed.member],
+                         removed.reason)});
+    }
+
     // The time of its last deed shows whether a guest was still at work, or stuck.
     void see_exit(const std::string& name,
                   const trace::Event& event,
@@ -148,6 +169,7 @@ private:
     const trace::Snapshot& names_;
     std::map<std::string, Guest> guests_;
     std::map<std::string, std::string> members_;  // the guest of each member id
+    std::set<std::string> crashed_members_;
     std::vector<trace::Incident> found_;
 };
 

@@ -191,9 +191,11 @@ private:
     }
 
     // Replaces random faults by `chaos at` lines, so that single faults can be removed. If that
-    // loses the failure, the chaos lines stay.
+    // loses the failure, the chaos lines stay. So does a single line that strikes once at a request
+    // of a guest, because a changed program would make that request at another time.
     void write_faults_down() {
         if (best_.chaos.empty()) return;
+        if (has_guests(best_) && best_.chaos.size() == 1 && best_.chaos.front().is_once) return;
         Scenario scenario = best_;
         scenario.chaos.clear();
         scenario.timed_faults.clear();

@@ -374,9 +374,11 @@ void add_program_options(CLI::App& command, TestFlags& flags) {
         ->required();
     add_list("--with COMMAND",
              flags.companions,
-             "A further program, such as a producer; repeatable");
+             "A further program, which gets faults too; repeatable");
     add_list("--check COMMAND", flags.checkers, "A checker, which runs last and must exit with 0");
-    add_list("--service COMMAND", flags.services, "A server, such as Redis, which gets no faults");
+    add_list("--service COMMAND",
+             flags.services,
+             "A program without faults, such as Redis or a feeder");
     add_list("--topic NAME[:PARTITIONS]",
              flags.topics,
              "A topic (default: those that are used, with 1 partition)");

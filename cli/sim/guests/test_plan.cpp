@@ -34,6 +34,9 @@ struct AimedFault {
     const char* question;
 };
 
+// What a process has sent still arrives after its crash, unless the connection is reset as well.
+constexpr const char* death_before_request = "reset node, crash node for 500ms..1s";
+
 constexpr AimedFault aimed_faults[]{
     {"Produce", "response", "reset node", "guests", "an acknowledgement is lost"},
     {"Produce", "request", "cut node for 1s..4s", "guests", "a write is delayed"},
@@ -41,6 +44,7 @@ constexpr AimedFault aimed_faults[]{
     {"Produce", "response", "crash node for 1s..2s", "brokers", "a leader dies after a write"},
     {"OffsetCommit", "response", "crash node for 500ms..1s", "guests", "it dies after a commit"},
     {"OffsetCommit", "request", "reset node", "guests", "a commit is lost"},
+    {"OffsetCommit", "request", death_before_request, "guests", "it dies before a commit"},
     {"TxnOffsetCommit",
      "response",
      "crash node for 500ms..1s",
@@ -51,7 +55,12 @@ constexpr AimedFault aimed_faults[]{
      "response",
      "crash node for 500ms..1s",
      "guests",
-     "it dies after an acknowledgement"}};
+     "it dies after an acknowledgement"},
+    {"ShareAcknowledge",
+     "request",
+     death_before_request,
+     "guests",
+     "it dies before an acknowledgement"}};
 
 // Returns "shop" and "sell" for "python3 -u bin/shop.py sell", and "Billing" for "java -cp lib/*
 // com.example.Billing".

@@ -20,7 +20,7 @@ def read(topic):
 
 
 def invoices():
-    return (path.name.removeprefix("invoice-") for path in Path().glob("invoice-*"))
+    return (path.stem.removeprefix("invoice-") for path in Path().glob("invoice-*"))
 
 
 sold = Path("receipts.txt").read_text().split()

@@ -153,6 +153,8 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     const bool is_rare = chaos.event == rare_event_word;
     chaos.is_varied = is_rare || line.skip("varied");
     TRY(is_rare ? take_kinds_without_rates(line, chaos) : take_kind_of_event(line, chaos));
+    while (chaos.api_key >= 0 && line.skip(","))
+        TRY(take_kind_of_event(line, chaos));
     if (line.skip("from")) TRY(take_period(line, chaos));
     if (line.skip("on")) chaos.targets = TRY(line.take_enum<ChaosTargets>());
     return {};

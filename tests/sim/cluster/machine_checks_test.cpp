@@ -80,7 +80,7 @@ TEST(MachineChecksTest, ARunWithoutAMistakeBreaksNoRule) {
     const RunReport report = run(small);
 
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
-    EXPECT_EQ(report.simulated, Duration::seconds(2));
+    EXPECT_GE(report.simulated, Duration::seconds(2));
 }
 
 TEST(MachineChecksTest, ReportsABrokenRuleOfTheQuorumNode) {

@@ -16,6 +16,7 @@ pytestmark = pytest.mark.timeout(3600)
 MISTAKES = {
     "commit_first": (["till.py"], "invoices", "an order is missing in invoices"),
     "auto_commit": (["till.py"], "invoices", "an order is missing in invoices"),
+    "new_invoice": (["till.py"], "invoices", "an order is repeated in invoices"),
     "no_idempotence": ([], "orders", "is not idempotent"),
     "no_flush": ([], "orders", "an order is missing in orders"),
     "no_transaction": (["till.py"], "parcels", "an order is repeated in parcels"),
@@ -56,6 +57,25 @@ def test_a_mistake_is_found_and_shrunk(shop, name):
     assert any(" printed " in line for line in found["story"])
     assert verdict in shop("sim run", found["scenario"], code=1)
     assert "was violated" in shop("sim trace why", found["trace"])
+
+
+def test_a_crash_after_a_printed_line_comes_before_the_next_call(shop):
+    report_of(shop, """cluster brokers 1
+topic orders
+guest hasty "test -e began && exit; : >began; echo worked; : >committed"
+guest audit "test -e began -a ! -e committed" last
+when printed(hasty, "worked") >= 1
+     crash hasty for 1s
+end at 3s
+""")
+
+
+def test_a_saved_failure_keeps_its_aim_and_says_why_the_group_waits(shop):
+    found = search(shop, "mistakes/new_invoice.py", "--with=python3 till.py", "--check=python3 audit.py invoices",
+                   "--seeds=10", code=1)
+
+    assert "on request OffsetCommit" in shop("sim run --print", found["scenario"])
+    assert any("has waited until now" in line and "session has timed out" in line for line in found["story"])
 
 
 def test_the_mended_shop_passes(shop, options):
@@ -269,7 +289,7 @@ def test_the_plugin_installs_and_fails_a_test_with_its_story(shop):
         "sim test --print --check 'python3 audit.py orders' -- python3 mistakes/no_flush.py"))
     (shop.folder / "test_wrong.py").write_text("""
 def test_command(glasslog):
-    glasslog.test(["python3", "mistakes/no_flush.py"], check="python3 audit.py orders")
+    glasslog.test(["python3", "no_flush.py"], check="python3 ../audit.py orders", cwd="mistakes")
 
 def test_scenario(glasslog):
     glasslog.explore("flush.scenario")
