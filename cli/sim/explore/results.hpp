@@ -55,7 +55,7 @@ struct RunResult {
     std::string shape;         // the causal shape of the failure
     std::string refusal;       // why a guest cannot be simulated
     bool is_diverged = false;  // a second run with this key had other events
-    Part part;                 // of the search that has made the run
+    Part part;                 // The run belongs to this part of its search.
 
     bool is_generated() const { return key.strategy == generated_strategy; }
 };

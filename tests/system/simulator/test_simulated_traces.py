@@ -49,7 +49,7 @@ def test_the_export_has_a_line_of_json_for_each_event(terminal, crash):
     events = [json.loads(line) for line in terminal.stdout("sim trace export", crash).splitlines()]
 
     assert events[-1]["kind"] == "verdict"
-    assert len(events) == len(re.findall(r"  #\d+ ", terminal.stdout("sim trace show", crash)))
+    assert len(events) == len(re.findall(r"(?m)^ +\d+\.\d+ ", terminal.stdout("sim trace show", crash)))
 
 
 def test_scenarios_survive_printing_and_have_colours(terminal, tmp_path):

@@ -20,4 +20,4 @@ while True:
     if message is None or message.error():
         continue
     bill(message.value().decode())
-    consumer.commit(message)
+    consumer.commit(message, asynchronous=False)
