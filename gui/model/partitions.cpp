@@ -30,7 +30,8 @@ std::vector<NodeId> in_sync_replicas(const Replicas& replicas) {
     const trace::ReplicaPicture* latest = nullptr;
     for (const trace::ReplicaPicture* log : replicas) {
         const bool is_newer = latest == nullptr || latest->isr_epoch < log->isr_epoch;
-        if (!log->isr.empty() && is_newer) latest = log;
+        const bool has_reported = !log->isr.empty() || log->isr_epoch != no_leader_epoch;
+        if (has_reported && is_newer) latest = log;
     }
     std::vector<NodeId> isr = latest == nullptr ? std::vector<NodeId>() : latest->isr;
     std::ranges::sort(isr);

@@ -78,14 +78,18 @@ using Log = List<Record, steps_max + 1>;
 struct Replica {
     int id = nobody;
     bool is_alive = false;     // It runs, and is not cut off.
+    bool is_cut_off = false;   // It runs, but reaches nobody. Only a property sees this.
     bool is_leading = false;   // It believes that it leads, which may no longer be true.
     bool is_in_sync = false;   // It is in the partition's ISR.
     bool is_eligible = false;  // It has left an ISR that was then too small to commit (KIP-966).
 
-    int log_end = unknown;         // the number of its records
-    int last_epoch = unknown;      // the epoch of its last record
-    int high_watermark = unknown;  // It knows that this many records are committed.
+    int log_end = unknown;     // the number of its records
+    int last_epoch = unknown;  // the epoch of its last record
     Log log;
+
+    // It knows that this many records are committed. A crash sets this back to 0: Kafka saves it
+    // only every five seconds, and a run is shorter.
+    int high_watermark = unknown;
 };
 
 struct Replicas {
@@ -102,6 +106,9 @@ struct Replicas {
 
 // The controller needs a leader for the partition, because it has lost its leader or still has no
 // leader. It cannot ask a replica that is not alive, so the log of such a replica is `unknown`.
+//
+// When a broker starts again, the rule can be asked twice: as the broker registers, which ends its
+// eligibility, and then, if nobody leads yet, as it becomes alive.
 struct Election : Replicas {
     int epoch = 0;  // in which the winner will lead
     int last_leader = nobody;

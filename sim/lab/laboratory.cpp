@@ -57,6 +57,29 @@ std::vector<std::vector<Step>> shortenings_of(const std::vector<Step>& path) {
     return shortenings;
 }
 
+// Returns a hash of how the logs compare, whichever replica has which. Few situations exist, but
+// some need a rare story, such as a log that lacks a committed record and yet has the newest epoch.
+std::uint64_t situation_of(const Cluster& cluster) {
+    std::multiset<std::uint64_t> standings;
+    for (const Replica& one : cluster.replicas) {
+        const auto rank = [&](int Replica::* number) {
+            return std::ranges::count_if(cluster.replicas, [&](const Replica& other) {
+                return other.*number < one.*number;
+            });
+        };
+        const bool is_complete = std::ranges::all_of(cluster.committed, [&](const Record& record) {
+            return one.log.contains(record);
+        });
+        StableHash standing;
+        add_numbers(standing, {is_complete, rank(&Replica::last_epoch), rank(&Replica::log_end)});
+        standings.insert(standing.value());
+    }
+    StableHash hash;
+    for (const std::uint64_t standing : standings)
+        hash.add(standing);
+    return hash.value();
+}
+
 // An exception of the user's code ends the process here, as in Referee::ask().
 bool call_search(const Experiment& experiment, Bench& bench) noexcept {
     return experiment.search(bench);
@@ -126,15 +149,20 @@ void Laboratory::search_all(const Effort& effort) {
     }
 }
 
-// Each run has its own weights, because a long story needs many steps of a few kinds.
+// Each run has its own weights, because a long story needs many steps of a few kinds, and it leaves
+// out some faults, because one can keep hiding the effect of another. It goes on from a situation
+// that an earlier run has reached, so a rare situation is tried as often as a common one.
 void Laboratory::run_randomly(std::uint64_t seed) {
     constexpr std::array<std::size_t, 4> weight_choices{1, 1, 4, 12};
     direct::Dice dice(StableHash().add(seed));
-    std::array<std::size_t, std::size(action_kinds)> weights{};
-    for (std::size_t& weight : weights)
-        weight = weight_choices.at(dice.upto(weight_choices.size()));
-    Trial trial = start_;
-    for (int length = 0; length < random_steps_max; ++length) {
+    std::vector<std::size_t> weights;
+    for (const ActionKind& kind : action_kinds) {
+        const bool is_left_out = kind.is_optional && dice.holds(1, 2);
+        weights.push_back(is_left_out ? 0 : weight_choices.at(dice.upto(weight_choices.size())));
+    }
+    note_situation(start_);
+    Trial trial = replay(std::next(situations_.begin(), dice.upto(situations_.size()))->second);
+    while (std::ssize(trial.steps()) < random_steps_max) {
         std::vector<Step> lots;
         for (const Step& step : steps_) {
             const std::size_t weight = weights.at(static_cast<std::size_t>(step.action));
@@ -142,9 +170,16 @@ void Laboratory::run_randomly(std::uint64_t seed) {
         }
         if (lots.empty()) break;
         trial.take(lots[dice.upto(lots.size())]);
+        note_situation(trial);
     }
     ++probe_.coverage.runs;
     note(trial);
+}
+
+void Laboratory::note_situation(const Trial& trial) {
+    const Path& path = trial.steps();
+    Path& known = situations_.try_emplace(situation_of(trial.cluster()), path).first->second;
+    if (path.size() < known.size()) known = path;
 }
 
 bool Laboratory::holds(std::span<const std::uint8_t> steps) {

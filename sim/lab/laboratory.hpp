@@ -11,9 +11,11 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/trace/file/sink.hpp"
+#include "core/trace/file/writer.hpp"
 #include "sim/lab/trial.hpp"
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -38,6 +40,7 @@ struct Story {
 
     Scene opening;
     std::vector<Scene> steps;
+    std::vector<Step> skipped;          // those that were not possible
     std::size_t election_step = 0;      // the last step with an election, from 1; 0 if none has one
     std::vector<std::string> election;  // what the rule has seen there, as the lines of a table
     std::optional<Finding> finding;
@@ -66,8 +69,10 @@ public:
     // have held.
     std::vector<Step> counter_example();
 
-    // Runs the steps again. If a sink is given, it gets a trace for the window.
-    Expected<Story, IoError> tell(std::span<const Step> steps, trace::Sink* sink = nullptr);
+    // Runs the steps again. If a sink is given, it gets a trace for the window, with this header.
+    Expected<Story, IoError> tell(std::span<const Step> steps,
+                                  trace::Sink* sink = nullptr,
+                                  const trace::TraceHeader& header = {});
 
     const Referee& referee() const { return referee_; }
 
@@ -78,6 +83,7 @@ private:
 
     void search_all(const Effort& effort);
     void run_randomly(std::uint64_t seed);
+    void note_situation(const Trial& trial);
     Trial replay(std::span<const Step> steps) const;
     bool note(const Trial& trial);
 
@@ -88,6 +94,7 @@ private:
     Referee referee_;
     std::vector<Step> steps_;  // all that can happen
     Trial start_;
+    std::map<std::uint64_t, Path> situations_;  // the shortest known way into each
     Path failing_;
     const Property* violated_ = nullptr;  // by failing_
 };

@@ -200,6 +200,13 @@ void PartitionMachines::spread_metadata() {
                 has_news |= is_alive(id) && apply(verb, id);
         }
     }
+    // The stage has the ISR from the leader, so without one it would keep showing the last.
+    if (stage_ == nullptr || leader() != nobody) return;
+    stage_->emit(NodeId(1),
+                 trace::kinds::IsrChanged{"orders",
+                                          PartitionIndex(0),
+                                          decided().isr,
+                                          decided().leader_epoch});
 }
 
 void PartitionMachines::look(Cluster& cluster) const {
@@ -210,6 +217,7 @@ void PartitionMachines::look(Cluster& cluster) const {
         Replica seen{
             .id = id,
             .is_alive = is_alive(id),
+            .is_cut_off = is_cut(id),
             .is_leading = real.leads(),
             .is_in_sync = metadata::contains(decided().isr, NodeId(id)),
             .is_eligible = metadata::contains(decided().eligible_leader_replicas, NodeId(id)),

@@ -19,6 +19,7 @@ struct Coverage {
     std::uint64_t elections = 0;       // choices of a leader, and requests for a vote
     std::uint64_t questions = 0;       // to the rule
     std::uint64_t deviations = 0;      // answers that differ from those of Kafka or Raft
+    std::uint64_t waits = 0;           // those of them that are `nobody`
     bool has_too_many_states = false;  // The exhaustive search has stopped at Effort::states_max.
 };
 

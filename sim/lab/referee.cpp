@@ -75,6 +75,7 @@ int Referee::ask_rule(Probe::Call call, int usual) {
     is_consistent_ &= ask(call) == answer;
     ++probe_.coverage.questions;
     if (answer != usual) ++probe_.coverage.deviations;
+    if (answer != usual && answer == nobody) ++probe_.coverage.waits;
     return answer;
 }
 

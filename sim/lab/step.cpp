@@ -39,6 +39,14 @@ std::vector<int> ids_in(NodeSet nodes) {
     return ids;
 }
 
+std::string name_of(const Step& step) {
+    std::string name(kind_of(step.action).name);
+    if (step.node != 0) name += ":" + std::to_string(step.node);
+    for (const int peer : ids_in(step.peers))
+        name += ":" + std::to_string(peer);
+    return name;
+}
+
 std::vector<Step> all_steps(Arena arena, const Setup& setup) {
     std::vector<Step> steps;
     for (const ActionKind& kind : action_kinds) {

@@ -97,6 +97,9 @@ struct Step {
     friend bool operator==(const Step&, const Step&) = default;
 };
 
+// Returns the action and its nodes, as in "copy:2:1".
+std::string name_of(const Step& step);
+
 // The cluster of an experiment, and what may happen in it.
 struct Setup {
     int nodes = 3;

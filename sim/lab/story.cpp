@@ -20,6 +20,13 @@ std::vector<std::string> only_in(const Log& log, const Log& other) {
     return names;
 }
 
+// The controller asks the rule while a broker starts, before that broker counts as alive.
+std::string registration_sentence(const Rulings::Choice& choice, const Step& step) {
+    if (step.action != Action::restart || choice.election.replica(step.node).is_alive) return {};
+    return fmt::format("{} registers, so it is not eligible, but it is not alive yet.",
+                       name_of(Arena::partition, step.node));
+}
+
 std::string choice_sentence(const Rulings::Choice& choice, bool has_rule) {
     const auto& [election, id] = choice;
     const bool is_replica = id >= 1 && id <= election.replicas.size();
@@ -28,7 +35,7 @@ std::string choice_sentence(const Rulings::Choice& choice, bool has_rule) {
     const std::string own = id == nobody ? rule + " waits, so nobody leads"
                                          : rule + " elects " + name_of(Arena::partition, id);
     if (id == election.kafka_choice) return own + ".";
-    if (election.kafka_choice == nobody) return own + "; Kafka would wait.";
+    if (election.kafka_choice == nobody) return own + "; Kafka would elect nobody yet.";
     return fmt::format("{}; Kafka would elect {}.",
                        own,
                        name_of(Arena::partition, election.kafka_choice));
@@ -43,10 +50,12 @@ std::string answer_sentence(const Rulings::Answer& answer) {
                        answer.is_granted == answer.vote.raft_answer ? "" : difference);
 }
 
-std::vector<std::string> election_lines(const Rulings& rulings, bool has_rule) {
+std::vector<std::string> election_lines(const Rulings& rulings, const Step& step, bool has_rule) {
     std::vector<std::string> lines;
     if (rulings.choice) {
         lines = table_of(rulings.choice->election);
+        if (std::string note = registration_sentence(*rulings.choice, step); !note.empty())
+            lines.push_back(std::move(note));
         lines.push_back(choice_sentence(*rulings.choice, has_rule));
     }
     for (const Rulings::Answer& answer : rulings.answers) {
@@ -91,6 +100,19 @@ std::string consequences(Arena arena,
                              after.epoch);
 }
 
+// The caption of the last step. The window labels a record with its offset, not with its name.
+std::string caption_of(const Story& story, const Step& step, const Cluster& after) {
+    const std::string caption =
+        fmt::format("Step {}: {}", story.steps.size(), story.steps.back().text);
+    if (step.action != Action::write && step.action != Action::replicate) return caption;
+    const Log& log = after.replica(step.node).log;
+    if (log.empty()) return caption;
+    return fmt::format("{} {} has the offset {}.",
+                       caption,
+                       name_of(log[log.size() - 1]),
+                       log.size() - 1);
+}
+
 // Breaks a text into lines that begin with `first`, and then with as many spaces.
 std::string wrapped(std::string first, std::string_view words) {
     constexpr std::size_t columns_max = 80;
@@ -107,7 +129,9 @@ std::string wrapped(std::string first, std::string_view words) {
 
 }  // namespace
 
-Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps, trace::Sink* sink) {
+Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps,
+                                          trace::Sink* sink,
+                                          const trace::TraceHeader& header) {
     const Arena arena = probe_.arena;
     const bool has_rule = experiment_.choose_leader != nullptr;
     Trial trial = start_;
@@ -116,23 +140,30 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps, trace::Si
                      state_line(arena, trial.cluster())};
     std::optional<Stage> stage;
     if (sink != nullptr) {
-        trial.show_on(stage.emplace(*sink, "", "glasslog sim lab"));
+        trial.show_on(stage.emplace(*sink, header));
         stage->emit(no_node, trace::kinds::Said{story.opening.text, {}});
         stage->emit(no_node,
                     trace::kinds::PanesShown{arena == Arena::quorum ? "map quorum" : "map logs"});
     }
     for (const Step& step : steps) {
-        if (!trial.allows(step)) continue;
+        if (trial.finding()) break;
+        if (!trial.allows(step)) {
+            story.skipped.push_back(step);
+            continue;
+        }
         const Cluster before = trial.cluster();
         trial.take(step);
         const Rulings& rulings = referee_.rulings();
+        const std::string note = rulings.choice ? registration_sentence(*rulings.choice, step) : "";
         story.steps.push_back({sentence_of(arena, trial.steps()) +
+                                   (note.empty() ? "" : " " + note) +
                                    consequences(arena, before, rulings, trial.cluster(), has_rule),
                                state_line(arena, trial.cluster())});
-        if (stage) stage->emit(no_node, trace::kinds::Said{story.steps.back().text, {}});
+        if (stage)
+            stage->emit(no_node, trace::kinds::Said{caption_of(story, step, trial.cluster()), {}});
         if (rulings.empty()) continue;
         story.election_step = story.steps.size();
-        story.election = election_lines(rulings, has_rule);
+        story.election = election_lines(rulings, step, has_rule);
     }
     story.finding = trial.finding();
     if (!stage) return story;

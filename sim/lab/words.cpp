@@ -56,13 +56,21 @@ std::string sentence_of(Arena arena, std::span<const Step> steps) {
 std::string state_line(Arena arena, const Cluster& cluster) {
     std::vector<std::string> parts;
     for (const Replica& replica : cluster.replicas) {
-        const char* note = "";
-        if (!replica.is_in_sync && arena == Arena::partition) note = " out of sync";
-        if (!replica.is_alive) note = " away";
-        if (replica.is_leading) note = " thinks it leads";
-        if (replica.id == cluster.leader) note = " leads";
-        parts.push_back(
-            fmt::format("{} {}{}", name_of(arena, replica.id), log_text(replica.log), note));
+        std::vector<std::string> notes;
+        if (!replica.is_alive) notes.emplace_back(replica.is_cut_off ? "cut off" : "down");
+        if (replica.id == cluster.leader) {
+            notes.push_back(fmt::format("leads epoch {}", cluster.epoch));
+        } else if (replica.is_leading) {
+            notes.emplace_back("thinks it leads");
+        } else if (replica.is_alive && !replica.is_in_sync && arena == Arena::partition) {
+            notes.emplace_back("out of sync");
+        }
+        if (replica.is_eligible) notes.emplace_back("eligible");
+        parts.push_back(fmt::format("{} {}{}{}",
+                                    name_of(arena, replica.id),
+                                    log_text(replica.log),
+                                    notes.empty() ? "" : " ",
+                                    fmt::join(notes, ", ")));
     }
     return fmt::format("{}", fmt::join(parts, "   "));
 }

@@ -20,7 +20,7 @@ std::string joined(const std::vector<std::string>& words);
 // Says what the last of these steps is.
 std::string sentence_of(Arena arena, std::span<const Step> steps);
 
-// Returns a line such as "b1 [r1 r2] leads   b2 [r1]   b3 [] away".
+// Returns a line such as "b1 [r1 r2] leads epoch 0   b2 [r1]   b3 [] down".
 std::string state_line(Arena arena, const Cluster& cluster);
 
 // Both return the lines of a table with all that a rule is given.

@@ -2,9 +2,13 @@
 
 #include "cli/common/json.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/sim/explore/commands.hpp"
+#include "cli/sim/explore/results.hpp"
+#include "cli/sim/guests/test_plan.hpp"
 #include "cli/sim/lab/carried_files.hpp"
 #include "cli/sim/lab/experiment_file.hpp"
 #include "cli/sim/lab/supervisor.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
 #include "sim/direct/names.hpp"
@@ -26,7 +30,7 @@ namespace lab = sim::lab;
 constexpr const char* lab_path = "sim lab";
 
 // Some unsafe rules fail in only one of several hundred runs.
-constexpr std::uint64_t default_lab_runs = 2000;
+constexpr std::uint64_t default_lab_runs = 5000;
 constexpr int lab_runs_max = 1'000'000'000;
 
 struct LabFlags {
@@ -38,6 +42,7 @@ struct LabFlags {
     std::optional<int> depth;
     std::optional<std::uint64_t> runs;
     std::optional<std::uint64_t> seed;
+    std::string steps;  // their names, with commas between them
     std::vector<std::string> libraries;
     std::string trace;
     bool is_new = false;
@@ -103,6 +108,54 @@ Expected<std::vector<std::string>, InputError> watched_in_lab(const LabFlags& fl
     return flags.watched.empty() ? names : flags.watched;
 }
 
+Expected<std::vector<lab::Step>, InputError> given_steps(const LabFlags& flags,
+                                                         const std::vector<lab::Step>& possible) {
+    std::vector<std::string> names;
+    for (const lab::Step& step : possible)
+        names.push_back(name_of(step));
+    std::vector<lab::Step> steps;
+    for (const std::string_view name : split_list(flags.steps, ',')) {
+        const auto found = std::ranges::find(names, name);
+        if (found == names.end())
+            return Unexpected{
+                sim::direct::unknown_name("step", std::string(name), names, "--steps")};
+        steps.push_back(possible[static_cast<std::size_t>(found - names.begin())]);
+    }
+    return steps;
+}
+
+std::string step_list(const std::vector<lab::Step>& steps) {
+    std::vector<std::string> names;
+    for (const lab::Step& step : steps)
+        names.push_back(name_of(step));
+    return fmt::format("{}", fmt::join(names, ","));
+}
+
+// Returns the options that describe the cluster, each after a space.
+std::string setup_options(const LabFlags& flags) {
+    std::string options =
+        flags.nodes == LabFlags().nodes ? "" : fmt::format(" --nodes {}", flags.nodes);
+    if (flags.min_isr) options += fmt::format(" --min-isr {}", *flags.min_isr);
+    return options;
+}
+
+// Returns a command with the same result. It names the defaults of the search, which may change.
+std::string lab_command_line(const LabFlags& flags,
+                             const lab::Effort& effort,
+                             bool has_own_search) {
+    std::string line = "glasslog sim lab " + quoted_for_shell(flags.file) + setup_options(flags);
+    for (const std::string& fault : flags.without)
+        line += " --without " + fault;
+    for (const std::string& property : flags.watched)
+        line += " --watch " + quoted_for_shell(property);
+    for (const std::string& library : flags.libraries)
+        line += " --link " + quoted_for_shell(library);
+    if (!flags.steps.empty()) return line + " --steps " + quoted_for_shell(flags.steps);
+    if (has_own_search) return line;
+    return line +
+           fmt::format(" --depth {} --runs {} --seed {}", effort.depth, effort.runs, effort.seed);
+}
+
 // --- the report
 
 struct LabReport {
@@ -113,15 +166,17 @@ struct LabReport {
     bool has_search_failed = false;  // The experiment's own search has returned false.
     std::vector<std::string> properties;
     lab::Coverage coverage;
-    std::optional<lab::Story> story = {};  // tells the counter-example
+    std::string command = {};
+    std::vector<lab::Step> steps = {};     // the counter-example, or those of --steps
+    std::optional<lab::Story> story = {};  // tells them
     std::string trace = {};                // its file, if it was written
 
     bool is_shortest() const { return std::ssize(story->steps) <= coverage.depth + 1; }
 
-    bool is_failure() const { return story || has_search_failed; }
+    bool is_failure() const { return (story && story->finding) || has_search_failed; }
 
     // A search that has never held an election says nothing about the rule.
-    bool is_vacuous() const { return !is_failure() && coverage.elections == 0; }
+    bool is_vacuous() const { return !story && !has_search_failed && coverage.elections == 0; }
 };
 
 std::string cluster_text(const LabReport& report) {
@@ -140,16 +195,30 @@ std::vector<std::string_view> action_names(const LabReport& report) {
     return names;
 }
 
-std::string counter_example_text(const LabReport& report) {
-    std::string out = fmt::format("A counter-example of {}, with {}.\n",
-                                  counted(report.story->steps.size(), "step"),
+std::string story_text(const LabReport& report, const LabFlags& flags) {
+    const lab::Story& story = *report.story;
+    std::string out = fmt::format("{} of {}, with {}.\n",
+                                  story.finding ? "A counter-example" : "A run",
+                                  counted(story.steps.size(), "step"),
                                   cluster_text(report));
-    out += report.is_shortest()
-               ? "No run with fewer steps fails.\n"
-               : "It was found at random and shrunk, so a shorter one may exist.\n";
-    out += "\n" + text(*report.story);
-    if (report.trace.empty()) return out;
-    return out + fmt::format("See it in the window: glasslog-gui {}\n", report.trace);
+    if (flags.steps.empty()) {
+        out += report.is_shortest()
+                   ? "No run with fewer steps fails.\n"
+                   : "It was found at random and shrunk, so a shorter one may exist.\n";
+    } else if (!story.skipped.empty()) {
+        out += fmt::format("These steps are not possible with this rule: {}\n",
+                           step_list(story.skipped));
+    }
+    out += "\n" + text(story);
+    if (!story.finding)
+        out += "\nThese steps violate no property. Others may: search without --steps.\n";
+    if (!report.trace.empty())
+        out +=
+            fmt::format("See it in the window: glasslog-gui {}\n", quoted_for_shell(report.trace));
+    if (!flags.steps.empty()) return out;
+    return out + fmt::format("Try these steps on another rule with:{} --steps {}\n",
+                             setup_options(flags),
+                             step_list(report.steps));
 }
 
 std::string coverage_text(const LabReport& report) {
@@ -176,11 +245,14 @@ std::string coverage_text(const LabReport& report) {
                            coverage.deviations,
                            report.arena == lab::Arena::quorum ? "Raft" : "Kafka");
     }
+    if (coverage.waits > 0)
+        out += fmt::format("               (in {} of these, it waits although Kafka's elects)\n",
+                           coverage.waits);
     out += "This is no proof: a run that was not tried may fail.\n";
     if (coverage.has_too_many_states) {
-        out += "Search further with more --runs, or another --seed.\n";
+        out += "Search further with more --runs, or --without a fault.\n";
     } else if (!report.has_own_search) {
-        out += "Search further with more --runs, another --seed, or a greater --depth.\n";
+        out += "Search further with more --runs, a greater --depth, or --without a fault.\n";
     }
     return out + "'glasslog sim lab --help' explains the steps and properties.\n";
 }
@@ -188,6 +260,8 @@ std::string coverage_text(const LabReport& report) {
 std::string lab_json(const LabReport& report) {
     const char* const without_violation = report.is_vacuous() ? "inconclusive" : "holds";
     Json json{{"verdict", report.is_failure() ? "violated" : without_violation},
+              {"command", report.command},
+              {"build", build_name()},
               {"has_rule", report.has_rule},
               {"nodes", report.setup.nodes},
               {"actions", action_names(report)},
@@ -197,11 +271,16 @@ std::string lab_json(const LabReport& report) {
               {"has_too_many_states", report.coverage.has_too_many_states},
               {"random_runs", report.coverage.runs},
               {"answers", report.coverage.questions},
-              {"deviations", report.coverage.deviations}};
+              {"deviations", report.coverage.deviations},
+              {"waits", report.coverage.waits}};
     if (!report.story) return to_line(json) + "\n";
-    json["property"] = report.story->finding->property->name;
-    json["violation"] = report.story->finding->text;
-    json["shortest"] = report.is_shortest();
+    if (const auto& finding = report.story->finding) {
+        json["property"] = finding->property->name;
+        json["violation"] = finding->text;
+        json["shortest"] = report.is_shortest();
+    }
+    json["step_list"] = step_list(report.steps);
+    json["skipped"] = step_list(report.story->skipped);
     for (const lab::Story::Scene& scene : report.story->steps)
         json["steps"].push_back({{"text", scene.text}, {"state", scene.state}});
     json["election"] = report.story->election;
@@ -209,17 +288,18 @@ std::string lab_json(const LabReport& report) {
     return to_line(json) + "\n";
 }
 
-LabOutcome outcome_of_report(const LabReport& report, bool is_json) {
+LabOutcome outcome_of_report(const LabReport& report, const LabFlags& flags) {
     LabOutcome outcome{.code = report.is_failure() ? ExitCode::failed : ExitCode::done};
     const bool is_own_failure = report.has_search_failed && !report.story;
     if (is_own_failure)
         outcome.complaint = "your search has returned false, although all of its runs have held";
-    if (is_json) {
+    if (flags.is_json) {
         outcome.output = lab_json(report);
     } else if (!report.is_vacuous() && !is_own_failure) {
         if (!report.has_rule)
             outcome.output = "my_experiment sets no .choose_leader, so Kafka's rule is used.\n";
-        outcome.output += report.story ? counter_example_text(report) : coverage_text(report);
+        outcome.output += report.story ? story_text(report, flags) : coverage_text(report);
+        outcome.output += fmt::format("Build {} ran: {}\n", build_name(), report.command);
     }
     if (!report.is_vacuous()) return outcome;
     outcome.code = ExitCode::false_green;
@@ -231,10 +311,12 @@ LabOutcome outcome_of_report(const LabReport& report, bool is_json) {
 // --- the work of the forked process
 
 Expected<void, IoError> write_lab_trace(lab::Laboratory& laboratory,
-                                        const std::vector<lab::Step>& steps,
+                                        const LabReport& report,
+                                        std::uint64_t seed,
                                         const std::string& path) {
     const auto sink = TRY(os::FileSink::create(path));
-    TRY(laboratory.tell(steps, sink.get()));
+    const trace::TraceHeader header{seed, "glasslog sim lab " + build_name(), report.command};
+    TRY(laboratory.tell(report.steps, sink.get(), header));
     return {};
 }
 
@@ -253,24 +335,28 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
     report.properties = TRY(watched_in_lab(flags, laboratory.referee()));
 
     const lab::Effort effort = TRY(lab_effort(flags, experiment));
-    report.has_search_failed = !laboratory.search(effort);
+    report.command = lab_command_line(flags, effort, report.has_own_search);
+    const bool is_search = flags.steps.empty();
+    if (is_search) report.has_search_failed = !laboratory.search(effort);
     report.coverage = probe.coverage;
-    const std::vector<lab::Step> steps = laboratory.counter_example();
-    if (!steps.empty()) report.story = *laboratory.tell(steps);
-    if (!laboratory.referee().is_consistent() || (report.story && !report.story->finding)) {
+    report.steps = is_search ? laboratory.counter_example()
+                             : TRY(given_steps(flags, lab::all_steps(report.arena, report.setup)));
+    if (!report.steps.empty()) report.story = *laboratory.tell(report.steps);
+    const bool has_failure_vanished = is_search && report.story && !report.story->finding;
+    if (!laboratory.referee().is_consistent() || has_failure_vanished) {
         return LabOutcome{.code = ExitCode::nondeterminism,
                           .complaint =
                               "your code has given different answers to the same "
                               "question; it must not use random numbers, the time, or "
                               "variables that it changes"};
     }
-    if (!report.story) return outcome_of_report(report, flags.is_json);
+    if (!report.story) return outcome_of_report(report, flags);
 
     const std::string stem = std::filesystem::path(flags.file).stem();
     const std::string trace = flags.trace.empty() ? stem + ".trace" : flags.trace;
-    const auto written = write_lab_trace(laboratory, steps, trace);
+    const auto written = write_lab_trace(laboratory, report, effort.seed, trace);
     if (written) report.trace = trace;
-    LabOutcome outcome = outcome_of_report(report, flags.is_json);
+    LabOutcome outcome = outcome_of_report(report, flags);
     if (!written) outcome.complaint = written.error().text() + "; name another file with --trace";
     return outcome;
 }
@@ -306,6 +392,8 @@ ExitCode run_lab(const LabFlags& flags) {
     if (flags.file.empty())
         return complain(lab_path, "name a C++ file; 'glasslog sim lab mine.cpp --new' writes one");
     if (flags.is_new || flags.is_new_vote) return write_starter(flags);
+    if (const auto apart = check_output("--trace", flags.trace, {flags.file}); !apart)
+        return complain(lab_path, apart.error());
     const auto directory = os::make_temporary_directory("glasslog-lab");
     if (!directory) return complain(lab_path, directory.error().text());
     const LabOutcome outcome = compile_and_run(flags, {flags.file, flags.libraries, *directory});
@@ -341,6 +429,13 @@ void add_lab_search_flags(CLI::App& command, LabFlags& flags) {
         ->check(CLI::Range(0, lab_runs_max));
     command.add_option("--seed N", flags.seed, "Seed of the random runs (default: 1)")
         ->check(CLI::Range(0, INT64_MAX));
+    command
+        .add_option("--steps LIST",
+                    flags.steps,
+                    "Only run these steps, such as write:1,copy:2:1,crash:1")
+        ->excludes("--depth")
+        ->excludes("--runs")
+        ->excludes("--seed");
 }
 
 std::string lab_glossary() {
@@ -384,7 +479,7 @@ void add_lab_command(CLI::App& sim, Action& action) {
         "Examples:\n"
         "  glasslog sim lab mine.cpp --new\n"
         "  glasslog sim lab mine.cpp\n"
-        "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 20000\n"
+        "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 50000\n"
         "  glasslog sim lab votes.cpp --new-vote\n"
         "Exit codes: 0 all properties hold, 1 one is violated, 2 the file does not\n"
         "compile, crashes or loops, 3 its answers vary, 4 no election was held.");

@@ -11,6 +11,7 @@
 #include "core/timeline/query/export.hpp"
 #include "core/timeline/query/why.hpp"
 #include "core/trace/file/merge.hpp"
+#include "core/trace/kinds/lesson.hpp"
 #include "sim/history/edn.hpp"
 #include "sim/search/draft.hpp"
 #include "sim/search/value_query.hpp"
@@ -270,9 +271,24 @@ Expected<trace::EventId, InputError> chosen_event(const TraceFlags& flags,
                                  {}}};
 }
 
+// The trace of an exhibit or of the laboratory has no scenario. Its run is already minimal, so its
+// narration is the whole explanation. Other traces without a scenario have no narration.
+std::string narration_in(const trace::TraceFile& file) {
+    std::string text;
+    for (const trace::Event& event : file.events) {
+        if (const auto said = trace::decode<trace::kinds::Said>(event)) text += said->en + "\n";
+    }
+    return text;
+}
+
 ExitCode explain(const TraceFlags& flags) {
     auto file = open_traces({flags.file});
     if (!file) return complain("sim trace why", file.error());
+    const bool is_told = !file->header.scenario && flags.event.empty() && !flags.shows_all;
+    if (const std::string narration = is_told ? narration_in(*file) : ""; !narration.empty()) {
+        write_line(narration);
+        return outcome_of(*file);
+    }
     trace::Timeline timeline;
     file->events.resize(std::min(file->events.size(), trace::Timeline::events_max));
     CHECK(timeline.append(std::move(file->events)));

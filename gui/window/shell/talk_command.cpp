@@ -46,7 +46,9 @@ Expected<std::vector<ExportedRun>, QString> exported_runs(const Request& request
     const QStringList paths = TRY(exported_paths(request, course));
     for (const QString& path : paths) {
         if (!path.endsWith(".scenario"))
-            return Unexpected{path + ": this format needs a .scenario file"};
+            return Unexpected{path +
+                              ": this format needs a .scenario file; export the stops of a trace "
+                              "one by one, as with --stop 3 --export three.png"};
         const auto scenario = course.read(path);
         if (!scenario) return Unexpected{shown(scenario.error().text())};
         if (auto error = Workshop::error_in(*scenario)) {

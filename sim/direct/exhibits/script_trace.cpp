@@ -151,7 +151,7 @@ void show_command(Stage& stage,
 Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
-    Stage stage(sink, text(script), "glasslog sim exhibits");
+    Stage stage(sink, {.build = "glasslog sim exhibits", .configuration = text(script)});
     kraft::World world(script.world);
     kraft::Pacer pacer(world, script.world.pace);
     show_world(stage, world);
@@ -172,7 +172,7 @@ Expected<void, IoError> write_trace(const direct::Script<kraft::Model>& script,
 Expected<void, IoError> write_trace(const direct::Script<partitions::Model>& script,
                                     const std::string& introduction,
                                     trace::Sink& sink) {
-    Stage stage(sink, text(script), "glasslog sim exhibits");
+    Stage stage(sink, {.build = "glasslog sim exhibits", .configuration = text(script)});
     partitions::World world(script.world);
     show_world(stage, world);
     stage.emit(no_node, trace::kinds::Said{introduction, {}});

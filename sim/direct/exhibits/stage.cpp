@@ -32,9 +32,6 @@ Offset end_of_kept(const StagedLog& before, const StagedLog& now) {
 
 }  // namespace
 
-Stage::Stage(trace::Sink& sink, const std::string& script, const std::string& command)
-    : writer_(sink, {.build = command, .configuration = script}) {}
-
 void Stage::emit_bytes(NodeId node, std::uint16_t kind, Bytes payload) {
     const trace::EventId cause(event_count_);
     const trace::EventId id(++event_count_);

@@ -47,8 +47,7 @@ struct StagedMessage {
 
 class Stage {
 public:
-    // The header of the trace gets the text of the script, and the command that writes it.
-    Stage(trace::Sink& sink, const std::string& script, const std::string& command);
+    Stage(trace::Sink& sink, const trace::TraceHeader& header) : writer_(sink, header) {}
 
     template <typename Kind>
     void emit(NodeId node, const Kind& fields) {

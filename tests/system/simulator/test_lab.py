@@ -72,6 +72,63 @@ def test_the_default_search_finds_a_rare_loss(terminal, tmp_path):
         assert "violated: leader-completeness" in output
 
 
+def newest_log_rule(alive_count):
+    """Kafka's rule, but in place of the last leader it elects the newest log once so many brokers are alive."""
+    return with_rule(f"""
+        for (auto& r : election.replicas) if (r.is_alive && r.is_in_sync) return r.id;
+        for (auto& r : election.replicas) if (r.is_alive && r.is_eligible) return r.id;
+        for (auto& r : election.replicas) if (r.is_eligible) return nobody;
+        const Replica* best = nullptr;
+        int count = 0;
+        for (auto& r : election.replicas) {{
+            count += r.is_alive;
+            if (r.is_alive && (!best || age(r) > age(*best))) best = &r;
+        }}
+        return count >= {alive_count} ? best->id : nobody;""",
+        "#include <utility>\nauto age(const Replica& r) { return std::pair(r.last_epoch, r.log_end); }")
+
+
+@pytest.mark.parametrize("alive_count", [2, 3])
+def test_the_default_runs_find_figure_8_of_the_raft_paper(terminal, tmp_path, alive_count):
+    (tmp_path / "mine.cpp").write_text(newest_log_rule(alive_count))
+
+    assert "violated: leader-completeness" in terminal("sim lab --depth 0 mine.cpp", code=1)
+
+
+def test_a_report_has_the_commands_that_repeat_it_and_try_it_on_another_rule(terminal):
+    found = json.loads(terminal.stdout("sim lab --json --trace any.trace", EXAMPLES / "any-live-replica.cpp", code=1))
+
+    again = terminal("sim lab", EXAMPLES / "any-live-replica.cpp", "--steps", found["step_list"], code=1)
+    mended = terminal("sim lab", EXAMPLES / "kafka.cpp", "--steps", found["step_list"] + ",restart:3")
+
+    assert found["command"].endswith("any-live-replica.cpp --depth 5 --runs 5000 --seed 1")
+    assert f"{found['build']}, seed 1" in terminal("sim trace show any.trace")
+    assert f"Step 4: {found['steps'][3]['text']}" in terminal("sim trace why any.trace")
+    assert found["violation"] in again and "b2 [r1] cut off, thinks it leads" in again
+    assert "violate no property" in mended and "not possible with this rule: restart:3" in mended
+
+
+def test_an_election_during_a_start_says_that_the_broker_is_not_alive_yet(terminal, tmp_path):
+    (tmp_path / "mine.cpp").write_text(newest_log_rule(2))
+
+    output = terminal("sim lab mine.cpp --steps crash:1,restart:1,crash:3,restart:3,crash:2,restart:2")
+
+    assert "b2 [] down, eligible" in output
+    assert "b2 registers, so it is not eligible, but it is not alive yet." in output
+
+
+def test_a_pass_counts_where_the_rule_waits_although_kafka_elects(terminal):
+    output = terminal("sim lab --depth 4 --runs 20 --watch leader-completeness", EXAMPLES / "in-sync-only.cpp")
+
+    assert "it waits although Kafka's elects" in output
+
+
+def test_the_trace_does_not_overwrite_the_rule(terminal):
+    terminal("sim lab mine.cpp --new")
+
+    assert "would overwrite mine.cpp" in terminal("sim lab mine.cpp --trace mine.cpp", code=2)
+
+
 @pytest.mark.parametrize("name", ["kafka", "raft-vote"])
 def test_a_pass_claims_no_proof_and_the_help_explains_its_words(terminal, name):
     output = terminal("sim lab --depth 1 --runs 5", EXAMPLES / f"{name}.cpp")
