@@ -35,10 +35,9 @@ Scenario with_brokers_at_most(Scenario setup, std::size_t count, const std::stri
     return setup;
 }
 
-WorldConfig world_config(const Scenario& scenario, std::uint64_t seed, Chooser choose) {
+WorldConfig world_config(const Scenario& scenario, std::uint64_t seed) {
     WorldConfig config;
     config.seed = seed;
-    config.choose = std::move(choose);
     config.network.latency = scenario.latency;
     return config;
 }
@@ -102,15 +101,14 @@ PartitionIndex transaction_partition_of(const Scenario& scenario, const std::str
 ScenarioCluster::ScenarioCluster(const Scenario& scenario,
                                  std::uint64_t seed,
                                  History& history,
-                                 EnsembleHistory& sessions,
-                                 Chooser choose)
+                                 EnsembleHistory& sessions)
     : first_(scenario),
       scenario_(scenario),
       history_(history),
       is_workshop_(scenario.stage && !scenario.brokers.empty()),
       ensemble_(first_, world_, sessions),
       security_(scenario_, world_),
-      world_(world_config(scenario, seed, std::move(choose))) {
+      world_(world_config(scenario, seed)) {
     for (const std::string& name : scenario_.brokers) {
         if (!is_one_of(scenario_.late_brokers, name))
             client_config_.bootstrap.push_back({name, broker_port});

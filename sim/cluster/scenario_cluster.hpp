@@ -49,8 +49,7 @@ public:
     ScenarioCluster(const Scenario& scenario,
                     std::uint64_t seed,
                     History& history,
-                    EnsembleHistory& sessions,
-                    Chooser choose = {});
+                    EnsembleHistory& sessions);
 
     World& world() { return world_; }
 

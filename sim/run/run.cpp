@@ -62,7 +62,7 @@ struct Run::Parts {
           seed(seed_given),
           options(std::move(options_given)),
           conditions(history),
-          cluster(scenario, seed, history, conditions.ensemble_history(), options.choose),
+          cluster(scenario, seed, history, conditions.ensemble_history()),
           expectations(scenario, options.checks_only_named ? CheckScope::named : CheckScope::all),
           steps(scenario, cluster, conditions, expectations) {
         conditions.measure_in(cluster);

@@ -104,9 +104,6 @@ struct RunOptions {
     // Gets the history of the loads, at the end (docs/reference/histories.md).
     std::function<void(const jepsen::Operation&)> on_operation;
 
-    // Records or replaces the random choices.
-    Chooser choose;
-
     // The run ends early, when the event with this id is emitted. Its verdict then has no meaning.
     std::optional<trace::EventId> last_event;
 

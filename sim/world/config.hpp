@@ -77,13 +77,8 @@ struct TimerConfig {
     Ratio late{1, 64};  // the share of periods with such a wait
 };
 
-// Called for each random choice, with the number that the seed gives; returns the number to use.
-// key: identifies what is chosen, such as the latency of one link.
-using Chooser = std::function<std::uint64_t(std::uint64_t key, std::uint64_t drawn)>;
-
 struct WorldConfig {
     std::uint64_t seed = 1;
-    Chooser choose;  // optional; see sim/search/tape.hpp
     Order order = Order::shuffled;
     NetworkConfig network;
     TimerConfig timers;

@@ -11,7 +11,7 @@ namespace glasslog::sim {
 Engine::Engine(const WorldConfig& config)
     : order_(config.order),
       events_at_one_instant_max_(config.events_at_one_instant_max),
-      random_(config.seed, config.choose) {}
+      random_(config.seed) {}
 
 // What a planned event owns may call back into the world while it is destroyed.
 void Engine::clear() {
@@ -81,9 +81,8 @@ std::uint64_t Engine::order_in(Lane& lane, Instant at) {
         lane.last_at = at;
     }
     const StableHash hash = StableHash().add(random_.seed()).add(lane.key).add(lane.count++);
-    const std::uint64_t draw = random_.choose(~lane.key, hash.value());
     const std::uint64_t room = UINT64_MAX - lane.last_order;
-    lane.last_order += below(draw, lane.last_order == 0 ? room : room / 8 + 1);
+    lane.last_order += below(hash.value(), lane.last_order == 0 ? room : room / 8 + 1);
     return lane.last_order;
 }
 

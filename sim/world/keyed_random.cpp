@@ -4,8 +4,7 @@
 
 namespace glasslog::sim {
 
-KeyedRandom::KeyedRandom(std::uint64_t seed, Chooser choose)
-    : seed_(seed), choose_(std::move(choose)), slots_(256) {}
+KeyedRandom::KeyedRandom(std::uint64_t seed) : seed_(seed), slots_(256) {}
 
 std::uint64_t KeyedRandom::key_of(std::string_view domain, NodeId node, std::string_view entity) {
     const std::uint64_t key =
@@ -25,7 +24,7 @@ std::uint64_t KeyedRandom::next(std::uint64_t key) {
         ++used_;
     }
     const std::uint64_t n = slot.count++;
-    return choose(key, StableHash().add(seed_).add(key).add(n).value());
+    return StableHash().add(seed_).add(key).add(n).value();
 }
 
 KeyedRandom::Slot& KeyedRandom::slot_of(std::uint64_t key) {

@@ -17,7 +17,7 @@ namespace glasslog::sim {
 // model keyed/1: key = H(domain, node, entity), value = H(seed, key, n).
 class KeyedRandom {
 public:
-    explicit KeyedRandom(std::uint64_t seed, Chooser choose = {});
+    explicit KeyedRandom(std::uint64_t seed);
 
     static std::uint64_t key_of(std::string_view domain, NodeId node, std::string_view entity);
 
@@ -25,11 +25,6 @@ public:
 
     std::uint64_t next(std::string_view domain, NodeId node, std::string_view entity) {
         return next(key_of(domain, node, entity));
-    }
-
-    // For callers that count by themselves: `drawn` is their hash of seed() and more.
-    std::uint64_t choose(std::uint64_t key, std::uint64_t drawn) const {
-        return choose_ ? choose_(key, drawn) : drawn;
     }
 
     std::uint64_t seed() const { return seed_; }
@@ -44,7 +39,6 @@ private:
     void grow();
 
     std::uint64_t seed_;
-    Chooser choose_;
     std::vector<Slot> slots_;  // open addressing; never iterated in its own order
     std::size_t used_ = 0;
 };

@@ -176,10 +176,7 @@ Instant NodeClock::fire_time(Instant due) const {
                                 .add(engine_.random().seed())
                                 .add(timer_key_)
                                 .add(static_cast<std::uint64_t>(number));
-    const auto draw = [&](unsigned which) {
-        const std::uint64_t key = timer_key_ + 2 * static_cast<std::uint64_t>(number) + which;
-        return engine_.random().choose(key, StableHash(hash).add(which).value());
-    };
+    const auto draw = [&](unsigned which) { return StableHash(hash).add(which).value(); };
     if (timers_.late.holds(draw(1))) {
         const std::int64_t wait = between(draw(2), 0, period);
         const Instant end = Instant::from_nanoseconds(number * period + wait);

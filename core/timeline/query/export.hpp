@@ -18,7 +18,7 @@ std::string event_text(const Event& event, const Snapshot& names);
 // "kind":"log_synced","fields":{…}}.
 std::string json_line(const Event& event);
 
-// One line for each event. For `glasslog sim trace export --jsonl`.
+// One line for each event. For `glasslog sim trace export`.
 std::string to_jsonl(std::span<const Event> events);
 
 // Which events `trace show` prints; empty fields select everything. Times are inclusive.
