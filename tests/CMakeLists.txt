@@ -11,7 +11,7 @@ endif()
 
 file(GLOB lists CONFIGURE_DEPENDS core/*/CMakeLists.txt)
 list(TRANSFORM lists REPLACE "/CMakeLists.txt$" "")
-foreach(folder ${lists} sim cli gui conformance scenarios digest system bench)
+foreach(folder ${lists} sim cli gui conformance scenarios digest system)
     add_subdirectory(${folder})
 endforeach()
 glasslog_test(tidy_test LABEL fast

@@ -1,23 +1,10 @@
 #!/usr/bin/env bash
 # Runs the benchmarks, also with Apache Kafka when KAFKA_PEER=DIR names one. Then counts allocations
-# and copies, and measures the speed of the simulator. Arguments go to bench.py.
+# and copies. Arguments go to bench.py.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 dir="${GLASSLOG_BENCH_DIR:-$here/../../build/bench}"
 mkdir -p "$dir"
-
-die() { printf 'bench: %s\n' "$*" >&2; exit 77; }
-
-install_missing() {
-    [ $# -eq 0 ] && return
-    [ "$(id -u)" = 0 ] || die "these packages are missing: $*; install them"
-    apt-get update -qq
-    apt-get install -y -qq --no-install-recommends "$@" >/dev/null || die "cannot install $*"
-}
-
-missing=()
-[ -e /usr/include/librdkafka/rdkafka.h ] || missing+=(librdkafka-dev)
-install_missing "${missing[@]}"
 
 if [ "$here/load.cpp" -nt "$dir/load" ]; then
     g++ -std=c++20 -O2 -Wall -Wextra -o "$dir/load" "$here/load.cpp" -lrdkafka -pthread
@@ -39,5 +26,3 @@ costs() {
 bin="$here/../../build/release/bin"
 printf '\n| counted, on one thread | each |\n|---|---|\n'
 for program in produce_cost_test partition_cost_test os_cost_test; do costs "$program"; done
-printf '\nthe simulator:\n'
-"$bin/sim_bench"

@@ -3,56 +3,11 @@
 namespace glasslog::sim::kraft {
 namespace {
 
-constexpr Duration proposal_every = Duration::milliseconds(10);
-constexpr Duration resignation_every = Duration::seconds(5);
-constexpr std::uint64_t steps_of_one_world = 100'000;  // so that its log stays small
-
-WorldOptions bare(int voters) {
+WorldOptions world_of(const ElectionOptions& elections) {
     WorldOptions options;
-    options.voters = voters;
+    options.voters = elections.voters;
     options.has_endpoints = false;
     options.is_checked = false;
-    return options;
-}
-
-void apply_to_leader(World& world, Verb verb, Instant now) {
-    const std::size_t leader = world.leader();
-    if (leader == 0) return;
-    world.apply({.verb = verb, .node = static_cast<std::uint8_t>(leader), .count = 1, .at = now});
-}
-
-}  // namespace
-
-ElectionBench::ElectionBench() : world_(bare(3)), pacer_(world_, Pace{}) {}
-
-std::uint64_t ElectionBench::run(std::uint64_t count) {
-    const std::uint64_t begin = world_.steps();
-    if (begin > steps_of_one_world) {
-        world_ = World(bare(3));
-        pacer_ = Pacer(world_, Pace{});
-        return run(count);
-    }
-    while (world_.steps() - begin < count) {
-        const Due due = pacer_.next();
-        if (next_proposal_ <= due.at) {
-            pacer_.advance(next_proposal_);
-            apply_to_leader(world_, Verb::propose, pacer_.now());
-            next_proposal_ = pacer_.now() + proposal_every;
-        } else if (next_resignation_ <= due.at) {
-            pacer_.advance(next_resignation_);
-            apply_to_leader(world_, Verb::resign, pacer_.now());
-            next_resignation_ = pacer_.now() + resignation_every;
-        } else {
-            pacer_.perform(due);
-        }
-    }
-    return world_.steps() - begin;
-}
-
-namespace {
-
-WorldOptions world_of(const ElectionOptions& elections) {
-    WorldOptions options = bare(elections.voters);
     options.seed = elections.seed;
     return options;
 }

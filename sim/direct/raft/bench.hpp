@@ -1,6 +1,6 @@
 #pragma once
 
-// Workloads for `sim_bench` and `glasslog sim direct elections`, which measure them.
+// The workload that `glasslog sim direct elections` measures.
 
 #include "sim/direct/raft/pacer.hpp"
 
@@ -8,21 +8,6 @@
 #include <optional>
 
 namespace glasslog::sim::kraft {
-
-// Three voters without faults: they write records, and the leader resigns at regular times.
-class ElectionBench {
-public:
-    ElectionBench();
-
-    // Runs at least `count` more steps. Returns the number of steps.
-    std::uint64_t run(std::uint64_t count);
-
-private:
-    World world_;
-    Pacer pacer_;
-    Instant next_proposal_;
-    Instant next_resignation_;
-};
 
 // How leadership ends: the leader resigns and sends EndQuorumEpoch, or its process crashes and
 // restarts.

@@ -25,8 +25,6 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "system"))
 
-import plot  # noqa: E402
-
 from harness import place  # noqa: E402
 from harness.cluster import Node  # noqa: E402
 from harness.protocol import questions  # noqa: E402
@@ -35,6 +33,7 @@ from harness.zookeeper.ensemble import Ensemble  # noqa: E402
 
 TABLE = place.ROOT / "docs" / "images" / "failover.csv"
 COLUMNS = ("system", "partitions", "elected_s", "ready_s", "leaders_s", "total_s")
+SYSTEMS = ("apache-zookeeper", "apache-kraft", "ours-zookeeper", "ours-kraft")
 SIZES = (100, 1000, 3000, 10000)
 PARTITIONS_PER_TOPIC = 100
 SESSION_SECONDS = 6
@@ -175,9 +174,9 @@ def store(row):
 
 
 def run(options):
-    """Replaces the rows of the systems in --only and the size in --count; draws the plot."""
-    systems = [name for name in options.only or plot.SYSTEMS if name != "plot"]
-    assert set(systems) <= set(plot.SYSTEMS), f"--only takes plot, {', '.join(plot.SYSTEMS)}"
+    """Replaces the rows of the systems in --only and the size in --count."""
+    systems = options.only or SYSTEMS
+    assert set(systems) <= set(SYSTEMS), f"--only takes {', '.join(SYSTEMS)}"
     for count, system in itertools.product([options.count] if options.count else SIZES, systems):
         began = time.monotonic()
         with start(options.broker_bin, system) as cluster:
@@ -187,7 +186,6 @@ def run(options):
             row = dict(zip(COLUMNS, (system, count, *seconds)))
             print("  " + ", ".join(f"{name} {row[name]}" for name in COLUMNS[2:]))
             store(row)
-    plot.write(read_table(), TABLE.parent)
 
 
 def main():
@@ -196,7 +194,7 @@ def main():
                         default=str(place.ROOT / "build" / "release" / "bin" / "glasslog"))
     parser.add_argument("--count", type=int, help="number of partitions; default: four sizes")
     parser.add_argument("--only", metavar="NAME,...", type=lambda text: text.split(","),
-                        help=f"any of {', '.join(plot.SYSTEMS)}; or plot, which only draws")
+                        help=f"any of {', '.join(SYSTEMS)}")
     run(parser.parse_args())
 
 
