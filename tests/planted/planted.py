@@ -4,7 +4,7 @@ prints what finds each. A failure counts only if the same test passes without th
 
 Each result is stored in build/planted/results.json, so a stopped run continues where it was.
 Exit status: 0 all are found, 1 one is not found, 2 one does not fit the code or does not compile, or a
-test fails without a mutant. docs/contributing/testing.md says where the results of each table are.
+test fails without a mutant.
 """
 import argparse
 import collections
