@@ -1,7 +1,7 @@
 #pragma once
 
 // A run with its source. A branch of a simulation is the same scenario with further lines, which
-// the simulator runs from the start (docs/contributing/decisions/0015-branches-run-again.md).
+// the simulator runs from the start (decision 0033).
 
 #include "gui/model/run.hpp"
 #include "gui/session/origin.hpp"
