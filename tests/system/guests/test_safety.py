@@ -1,4 +1,5 @@
 """A file that somebody has sent starts no guest: docs/reference/guests.md, "Safety"."""
+import json
 import os
 from urllib.parse import quote_plus
 
@@ -39,9 +40,12 @@ def test_the_user_can_read_a_file_and_then_allow_it(terminal, files):
 
 
 def test_an_answer_cannot_add_a_guest_to_an_exercise(terminal):
-    (terminal.folder / "answer.scenario").write_text('from exercises/one-copy\nchange guest g "true"\n')
+    (terminal.folder / "answers").mkdir()
+    (terminal.folder / "answers/one.scenario").write_text('from exercises/one-copy\nchange guest g "true"\n')
 
-    assert "passed" not in terminal("sim course grade answer.scenario --json", code=None)
+    [answer] = json.loads(terminal.stdout("sim course grade answers --json"))
+
+    assert (answer["result"], answer["reason"]) == ("invalid", "the exercise does not offer this change")
 
 
 @pytest.mark.parametrize("step", ['at 1s add guest g "true"', 'change guest g "true"'])

@@ -19,6 +19,7 @@ HOLDS, INCONCLUSIVE = 0, 4
                                   "found/storage/recreated-before-crash"])
 def test_a_crash_at_any_step_breaks_nothing(glasslog, tmp_path, name):
     text = (ROOT / f"scenarios/regressions/{name}.scenario").read_text()
+    assert re.search(r"disk-change \d+", text), "every step would be the same run"
     path, codes = tmp_path / "step.scenario", []
 
     for step in range(1, STEP_COUNT + 1):
