@@ -3,7 +3,6 @@ import contextlib
 import re
 import select
 import struct
-import urllib.request
 
 import pytest
 
@@ -11,6 +10,7 @@ from harness.ports import free_port
 from harness.protocol import requests, wire
 from harness.protocol.requests import batch
 from harness.waiting import eventually
+from harness.web import get
 
 pytestmark = [pytest.mark.quick, pytest.mark.timeout(180)]
 
@@ -41,13 +41,8 @@ def greedy(node):
     return requests.Peer(node, source=GREEDY_ADDRESS)
 
 
-def get(node, path):
-    with urllib.request.urlopen(f"http://{node.http}{path}", timeout=30) as response:
-        return response.read().decode()
-
-
 def metric(node, name, limit):
-    return int(re.search(rf'glasslog_limit_{name}{{limit="{limit}"}} (\d+)', get(node, "/metrics"))[1])
+    return int(re.search(rf'glasslog_limit_{name}{{limit="{limit}"}} (\d+)', get(node.http, "/metrics"))[1])
 
 
 def check_reports(node, limit, setting):
@@ -114,7 +109,7 @@ def test_a_flood_of_groups_does_not_stop_another_tenants(node, shop, greedy):
 def test_the_http_port_cannot_be_held(cluster, node, source):
     held = [cluster.enter(wire.connect(node.http, source=source)) for _ in range(100)]
 
-    assert "ready" in get(node, "/health")
+    assert "ready" in get(node.http, "/health")
 
     closed, _, _ = select.select(held, [], [], 0)
     assert len(held) - len(closed) > 16, "the answer has waited until idle connections were closed"

@@ -427,9 +427,3 @@ class Schema:
         if hv >= 2:
             out += header_tags
         return out + self.requests[key].encode(body, v)
-
-    def encode_response(self, key, v, body, corr=1):
-        out = struct.pack(">i", corr)
-        if self.response_header_version(key, v):
-            out += b"\x00"
-        return out + self.responses[key].encode(body, v)

@@ -4,22 +4,16 @@ import re
 import shutil
 import subprocess
 import urllib.parse
-import urllib.request
 from pathlib import Path
 
 import pytest
 
 from harness.ports import free_address
 from harness.waiting import eventually
+from harness.web import get
 
 DOCS = Path(__file__).resolve().parents[3] / "docs"
 RULES = (DOCS / "deploy/alerts.yml").read_text()
-
-
-def get(address, path):
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with opener.open(f"http://{address}{path}", timeout=30) as response:
-        return response.read().decode()
 
 
 class Prometheus:

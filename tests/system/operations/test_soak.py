@@ -10,8 +10,9 @@ import time
 
 import pytest
 from operations.mixed_load import MixedLoad, new_cluster
-from operations.prometheus import get
 from seams.site import KINDS
+
+from harness.web import get
 
 
 def kill(site, chance, seconds):

@@ -8,7 +8,6 @@ import ssl
 import subprocess
 import threading
 import time
-import urllib.request
 
 import pytest
 
@@ -22,6 +21,7 @@ from harness.secured import (
     wait_until_listening,
     write,
 )
+from harness.web import get
 
 pytestmark = pytest.mark.timeout(240)
 
@@ -222,8 +222,7 @@ def test_a_cluster_with_logins_and_acls_works_and_writes_no_secret(glasslog, sit
                           code=1).stderr
     site.said += glasslog("config", "describe", "--broker", "1", "--all", *admin).stdout
     site.said += glasslog("doctor", site.nodes[0].config_path, code=1).stderr
-    with urllib.request.urlopen(f"http://127.0.0.1:{site.metrics}/metrics") as metrics:
-        site.said += metrics.read().decode()
+    site.said += get(f"127.0.0.1:{site.metrics}", "/metrics")
     for node in reversed(site.nodes):
         node.stop()
 

@@ -2,7 +2,6 @@
 import socket
 import ssl
 import subprocess
-import urllib.request
 
 import pytest
 
@@ -21,6 +20,7 @@ from harness.secured import (
     wait_until_listening,
     write,
 )
+from harness.web import get
 
 pytestmark = pytest.mark.timeout(240)
 
@@ -252,8 +252,7 @@ def test_the_metrics_say_when_a_certificate_expires(cluster):
     end = subprocess.check_output(["openssl", "x509", "-in", STORES / "server.pem", "-noout", "-enddate"], text=True)
     seconds = ssl.cert_time_to_seconds(end.strip().removeprefix("notAfter="))
 
-    with urllib.request.urlopen(f"http://127.0.0.1:{http}/metrics", timeout=SECONDS_MAX) as response:
-        text = response.read().decode()
+    text = get(f"127.0.0.1:{http}", "/metrics")
 
     name = "glasslog_certificate_expiry_timestamp_seconds"
     assert f'# TYPE {name} gauge\n{name}{{listener="SSL"}} {seconds}\n' in text

@@ -11,7 +11,6 @@ import re
 import shutil
 import signal
 import time
-import urllib.request
 
 import confluent_kafka
 import pytest
@@ -22,6 +21,7 @@ from storage.damage import METADATA, Case, draw, inflict
 from harness.programs import Command
 from harness.protocol import batches
 from harness.waiting import eventually
+from harness.web import get
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -174,9 +174,7 @@ def has_noticed(node, path):
     if node.is_kafka or not node.is_running():
         return True
     address = re.search(r"http://([\d.:]+)", node.log())[1]
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    text = opener.open(f"http://{address}/metrics", timeout=5).read().decode()
-    return re.search(r"(?m)^glasslog_storage_(damage_found|torn_tails)_total [1-9]", text)
+    return re.search(r"(?m)^glasslog_storage_(damage_found|torn_tails)_total [1-9]", get(address, "/metrics"))
 
 
 def is_like_a_crash(case, is_durable):

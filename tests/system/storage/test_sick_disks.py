@@ -4,7 +4,6 @@ import os
 import shutil
 import time
 import urllib.error
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -12,6 +11,7 @@ from confluent_kafka import KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
 from storage.common import fill, frozen, mount, small_disks
 
+from harness import web
 from harness.ports import free_port
 from harness.waiting import eventually
 from harness.zookeeper.ensemble import four_letters
@@ -34,9 +34,8 @@ def set_up(node, settings):
 
 
 def get(node, path):
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        return opener.open(f"http://{node.http}{path}", timeout=10).read().decode()
+        return web.get(node.http, path)
     except urllib.error.HTTPError as error:
         return error.read().decode()
 

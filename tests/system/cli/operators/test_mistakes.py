@@ -1,7 +1,6 @@
 """A node that is configured wrongly ends with the cause and the fix, and changes no file."""
 import re
 import shutil
-import urllib.request
 
 import pytest
 
@@ -18,6 +17,7 @@ from harness.operators import (
 )
 from harness.ports import free_address
 from harness.terminal import until
+from harness.web import get
 
 pytestmark = pytest.mark.timeout(180)
 
@@ -224,8 +224,7 @@ def test_the_waiting_fetch_of_a_follower_uses_no_memory_for_requests(cluster, fi
     first.run("produce", "t", input="a\n")
 
     def is_unused():
-        with urllib.request.urlopen(f"http://{metrics}/metrics", timeout=SECONDS_MAX) as page:
-            return b"request_memory_bytes 0\n" in page.read()
+        return "request_memory_bytes 0\n" in get(metrics, "/metrics")
 
     until(lambda: all(is_unused() for _ in range(10)), lambda: "memory stays in use")
 
