@@ -64,3 +64,15 @@ def test_the_window_runs_guests_only_on_request(terminal, programs, files, name,
     window("--at 1s --export shown.trace", name, *flags, code=None, env=os.environ | {"QT_QPA_PLATFORM": "offscreen"})
 
     assert ("guest_printed" in terminal("sim trace show shown.trace", code=None)) == prints
+
+
+def test_a_replay_reports_that_a_guest_has_changed(terminal):
+    (terminal.folder / "say.scenario").write_text('cluster brokers 1\nguest speaker "cat word"\nend at 2s\n')
+    (terminal.folder / "word").write_text("before\n")
+    terminal("sim run say.scenario --trace say.trace")
+    (terminal.folder / "word").write_text("afterwards\n")
+
+    report = terminal("sim replay say.trace --allow-guests", code=3)
+
+    assert "departs from the recording" in report
+    assert "afterwards" in report
