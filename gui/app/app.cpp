@@ -80,6 +80,7 @@ struct App::Parts final : Navigator {
     bool is_export_open() const override { return export_sheet.is_open(); }
 
     void switch_to(Screen& other);
+    void open_named(const std::string& name, std::optional<std::size_t> stop);
     void show_lesson(const Expected<void, Phrase>& opened, std::optional<std::size_t> stop);
     ScreenKind screen_kind() const;
     void compose();
@@ -151,8 +152,17 @@ void App::Parts::show_lesson(const Expected<void, Phrase>& opened,
     switch_to(lesson);
 }
 
+// A teacher's page can also have a saved workshop, which has no steps to play.
+void App::Parts::open_named(const std::string& name, std::optional<std::size_t> stop) {
+    const auto text = host.lesson_text(name);
+    if (!text || is_lesson_text(*text)) return show_lesson(lesson.open(name), stop);
+    course.mark_finished(name);
+    workshop.open(*text);
+    switch_to(workshop);
+}
+
 void App::Parts::open_lesson(const CourseEntry& entry) {
-    if (entry.is_staged) return show_lesson(lesson.open(entry.name), {});
+    if (entry.is_staged) return open_named(entry.name, {});
     switch_to(start);
     host.debug_lesson(entry.name);
 }
@@ -305,7 +315,7 @@ void App::open_workshop(const std::string& scenario, const GuestConsent& consent
 }
 
 void App::open_lesson(const std::string& name, std::optional<std::size_t> stop) {
-    parts_->show_lesson(parts_->lesson.open(name), stop);
+    parts_->open_named(name, stop);
 }
 
 void App::open_lesson_text(const std::string& scenario, std::optional<std::size_t> stop) {

@@ -14,6 +14,11 @@ class Exporter;
 
 // A lesson or an exercise of the course.
 struct CourseEntry {
+    // The sentence about an exercise would give its answer away.
+    Bilingual description() const { return is_exercise ? Bilingual() : about; }
+
+    std::string number() const { return std::to_string(part) + "." + std::to_string(position); }
+
     std::string name;  // as in a `from` line: "acks", "exercises/one-copy"
     Bilingual title;
     Bilingual about;

@@ -9,8 +9,8 @@ constexpr const char* finished_key = "finished";
 
 // Returns the text in lower case, with the letters of Latin-1 without their accents.
 std::string folded_for_search(std::string_view text) {
-    constexpr std::string_view plain =
-        "aaaaaaaceeeeiiiidnooooo-ouuuuyty";  // from U+00C0 and U+00E0 on
+    // These stand for the letters from U+00C0 on, and again from U+00E0 on.
+    constexpr std::string_view plain = "aaaaaaaceeeeiiiidnooooo-ouuuuyty";
     std::string folded;
     for (std::size_t i = 0; i < text.size(); ++i) {
         const char letter = text[i];
@@ -23,25 +23,22 @@ std::string folded_for_search(std::string_view text) {
 }
 
 std::string searched_text_of(const CourseEntry& entry) {
-    const CoursePart& part = course_parts()[std::size_t(part_of(entry) - 1)];
-    const Translator portuguese(Language::portuguese);
-    return folded_for_search(join({entry.name,
-                                   entry.title.en,
-                                   entry.title.pt,
-                                   entry.about.en,
-                                   entry.about.pt,
-                                   part.name,
-                                   part.topics,
-                                   portuguese(part.name),
-                                   portuguese(part.topics)},
-                                  " "));
+    const Bilingual about = entry.description();
+    std::vector<std::string> texts{entry.name, entry.title.en, entry.title.pt, about.en, about.pt};
+    if (const CoursePart* const part = course_part(part_of(entry))) {
+        const Translator portuguese(Language::portuguese);
+        texts.insert(texts.end(),
+                     {part->name, part->topics, portuguese(part->name), portuguese(part->topics)});
+    }
+    return folded_for_search(join(texts, " "));
 }
 
 }  // namespace
 
 int part_of(const CourseEntry& entry) {
     const auto last = int(course_parts().size());
-    return entry.is_exercise || entry.part < 1 || entry.part > last ? last : entry.part;
+    if (entry.is_exercise) return last;
+    return entry.part >= 1 && entry.part < last ? entry.part : no_part;
 }
 
 Course::Course(Platform& platform) : platform_(platform) {

@@ -21,10 +21,16 @@ struct CoursePart {
 inline constexpr Size part_picture_size{216, 112};
 
 // The part with the number N of a `course N.M` line has the index N - 1. The last one has the
-// exercises, and all that belongs to no other.
+// exercises.
 std::span<const CoursePart> course_parts();
 
-// Returns the number of the part in which the course lists an entry.
+// Returns null if there is no part with this number.
+const CoursePart* course_part(int number);
+
+// Stands for the lessons that a teacher has added without a place in the course.
+inline constexpr int no_part = 0;
+
+// Returns the number of the part in which the course lists an entry, or no_part.
 int part_of(const CourseEntry& entry);
 
 class Course {

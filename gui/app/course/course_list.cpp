@@ -34,8 +34,16 @@ struct CardColumns {
 double height_of_lesson(const CourseEntry& entry, double width, const Translator& tr) {
     const double room = width - lesson_indent - 16;
     return double(lesson_title.wrap(tr(entry.title), room).size()) * lesson_title.line_height() +
-           double(type::note.wrap(tr(entry.about), room).size() + 1) * type::note.line_height() +
+           double(type::note.wrap(tr(entry.description()), room).size() + 1) *
+               type::note.line_height() +
            36;
+}
+
+// Returns "5.4 · 8 min". A teacher's own lesson may have neither a number nor a length.
+std::string facts_about(const CourseEntry& entry, const Translator& tr) {
+    std::string facts = entry.part > 0 ? entry.number() : tr("From your teacher");
+    if (entry.minutes > 0) facts += " · " + tr("%1 min", entry.minutes);
+    return facts;
 }
 
 std::string count_of_entries(std::size_t count, bool are_exercises, const Translator& tr) {
@@ -63,7 +71,8 @@ double CourseList::lay_out(Surface& surface, Box box) {
 }
 
 bool CourseList::escape() {
-    return !std::exchange(query_, {}).empty() || std::exchange(open_part_, 0) != 0;
+    return !std::exchange(query_, {}).empty() ||
+           std::exchange(open_part_, std::nullopt).has_value();
 }
 
 double CourseList::add_heading(Surface& surface, Box box) {
@@ -74,8 +83,11 @@ double CourseList::add_heading(Surface& surface, Box box) {
     const auto finished = std::ranges::count_if(entries, [&](const CourseEntry& entry) {
         return course_.is_finished(entry.name);
     });
-    std::string counts = count_of_entries(entries.size() - exercises, false, tr) + ", " +
-                         count_of_entries(exercises, true, tr);
+    std::vector<std::string> kinds;
+    if (entries.size() > exercises)
+        kinds.push_back(count_of_entries(entries.size() - exercises, false, tr));
+    if (exercises > 0) kinds.push_back(count_of_entries(exercises, true, tr));
+    std::string counts = join(kinds, ", ");
     if (finished > 0) counts = tr("%1 of %2 finished", finished, entries.size());
     if (!query_.empty()) counts = tr("%1 found", found_.size());
 
@@ -107,17 +119,22 @@ double CourseList::add_heading(Surface& surface, Box box) {
 
 double CourseList::add_parts(Surface& surface, Box box) {
     const CardColumns columns(box, part_card.width);
-    const std::size_t count = course_parts().size();
-    box.y = add_first_hour(surface, box, columns.width);
-    for (std::size_t first = 1; first < count; first += columns.count) {
-        const std::size_t end = std::min(first + columns.count, count);
-        for (std::size_t i = first; i < end; ++i)
-            add_part(surface,
-                     {columns.x_of(i - first), box.y, columns.width, part_card.height},
-                     int(i + 1));
+    box.y = add_lessons(surface, box, course_.in_part(no_part));
+    if (!course_.in_part(1).empty()) box.y = add_first_hour(surface, box, columns.width);
+
+    // A page that a teacher has made may have only a few lessons.
+    std::vector<int> numbers;
+    for (int number = 2; number <= std::ssize(course_parts()); ++number) {
+        if (!course_.in_part(number).empty()) numbers.push_back(number);
+    }
+    for (std::size_t first = 0; first < numbers.size(); first += columns.count) {
+        const auto row =
+            std::span(numbers).subspan(first, std::min(columns.count, numbers.size() - first));
+        for (std::size_t i = 0; i < row.size(); ++i)
+            add_part(surface, {columns.x_of(i), box.y, columns.width, part_card.height}, row[i]);
         box.y += part_card.height + course_gap;
-        if (std::size_t(open_part_) <= first || std::size_t(open_part_) > end) continue;
-        box.y = add_lessons(surface, box, course_.in_part(open_part_)) + course_gap;
+        if (open_part_ && std::ranges::count(row, *open_part_) > 0)
+            box.y = add_lessons(surface, box, course_.in_part(*open_part_)) + course_gap;
     }
     return box.y;
 }
@@ -136,7 +153,7 @@ double CourseList::add_first_hour(Surface& surface, Box box, double card_width) 
 void CourseList::add_part(Surface& surface, Box box, int number) {
     Scene& scene = surface.scene;
     const Translator& tr = surface.tr;
-    const CoursePart& part = course_parts()[std::size_t(number - 1)];
+    const CoursePart& part = *course_part(number);
     const Entries entries = course_.in_part(number);
     const std::string id = "part/" + std::to_string(number);
     const bool is_open = number == open_part_;
@@ -172,8 +189,7 @@ void CourseList::add_part(Surface& surface, Box box, int number) {
         count_of_entries(entries.size(), std::size_t(number) == course_parts().size(), tr);
     const Box label =
         draw_text(scene, {box.right() - 16, box.y + 203}, count, type::note.right_aligned());
-    const double pitch =
-        std::min(26.0, (label.x - box.x - 22) / double(std::max<std::size_t>(entries.size(), 1)));
+    const double pitch = std::min(26.0, (label.x - box.x - 22) / double(entries.size()));
     std::size_t finished = 0;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         const bool is_finished = course_.is_finished(entries[i]->name);
@@ -193,9 +209,8 @@ void CourseList::add_part(Surface& surface, Box box, int number) {
 
 // The focus moves to the first lesson, so that the list scrolls into view.
 void CourseList::toggle_part(int number) {
-    open_part_ = open_part_ == number ? 0 : number;
-    const Entries entries = course_.in_part(open_part_);
-    if (!entries.empty()) navigator_.move_focus("lesson/" + entries.front()->name);
+    if (std::exchange(open_part_, number) == number) return open_part_.reset();
+    navigator_.move_focus("lesson/" + course_.in_part(number).front()->name);
 }
 
 double CourseList::add_lessons(Surface& surface, Box box, const Entries& entries) {
@@ -230,19 +245,18 @@ void CourseList::add_lesson(Surface& surface, Box box, const CourseEntry& entry)
               Color::on_accent,
               is_finished ? 20 : 15);
 
-    std::string facts = tr("%1 min", entry.minutes);
-    if (entry.part > 0) facts = fmt::format("{}.{} · {}", entry.part, entry.position, facts);
+    const std::string facts = facts_about(entry, tr);
+    const std::string about = tr(entry.description());
     Box text = box.adjusted(lesson_indent, 14, -16, 0);
     text.y = scene.paragraph(text, facts, type::label.in(Color::accent)) + 2;
     text.y = scene.paragraph(text, tr(entry.title), lesson_title) + 4;
-    scene.paragraph(text, tr(entry.about), type::note);
-    surface.add(
-        {.id = id,
-         .box = box,
-         .name = tr(entry.title),
-         .value = (is_finished ? tr("finished") + ", " : "") + facts + ". " + tr(entry.about),
-         .corner = 14,
-         .press = [this, entry] { navigator_.open_lesson(entry); }});
+    scene.paragraph(text, about, type::note);
+    surface.add({.id = id,
+                 .box = box,
+                 .name = tr(entry.title),
+                 .value = (is_finished ? tr("finished") + ", " : "") + facts + ". " + about,
+                 .corner = 14,
+                 .press = [this, entry] { navigator_.open_lesson(entry); }});
 }
 
 }  // namespace glasslog::gui

@@ -1,7 +1,7 @@
 #pragma once
 
-// The course below the restaurant: the path of the first hour, a card for each part, the lessons of
-// the open part, and a search.
+// The course below the restaurant: a teacher's own lessons, the path of the first hour, a card for
+// each part that has lessons, the lessons of the open part, and a search.
 
 #include "gui/app/course/course.hpp"
 #include "gui/app/parts/screen.hpp"
@@ -32,7 +32,7 @@ private:
 
     Navigator& navigator_;
     const Course& course_;
-    int open_part_ = 0;
+    std::optional<int> open_part_;
     std::string query_;
     std::vector<std::string> found_;  // the names of the entries that match the query
 };

@@ -193,4 +193,9 @@ std::span<const CoursePart> course_parts() {
     return all_course_parts;
 }
 
+const CoursePart* course_part(int number) {
+    return number < 1 || number > std::ssize(all_course_parts) ? nullptr
+                                                               : &all_course_parts[number - 1];
+}
+
 }  // namespace glasslog::gui

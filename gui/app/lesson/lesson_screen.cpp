@@ -170,9 +170,9 @@ LessonHeader LessonScreen::header(const Translator& tr) {
                         .step = run_->step(),
                         .go_to = [this](std::size_t step) { go_to(step); }};
     const CourseEntry* const entry = course_.find(without_twin_folder(name_));
-    const int part = entry == nullptr ? run_->part() : part_of(*entry);
-    if (part >= 1 && part <= std::ssize(course_parts()))
-        header.part = fmt::format("{} {}", part, tr(course_parts()[std::size_t(part - 1)].name));
+    const int number = entry == nullptr ? run_->part() : part_of(*entry);
+    if (const CoursePart* const part = course_part(number))
+        header.part = fmt::format("{} {}", number, tr(part->name));
     for (const Bilingual& step : run_->steps())
         header.steps.push_back(tr(step));
     if (navigator_.platform().can_invite_class()) {

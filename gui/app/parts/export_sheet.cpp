@@ -111,7 +111,7 @@ Progress ExportSheet::advance() {
 
 std::vector<const CourseEntry*> ExportSheet::offered_lessons() const {
     const CourseEntry* const entry = lesson_ && is_document() ? course_.find(*lesson_) : nullptr;
-    if (entry == nullptr) return {};
+    if (entry == nullptr || part_of(*entry) == no_part) return {};
     return course_.in_part(part_of(*entry));
 }
 
@@ -153,7 +153,7 @@ Expected<ExportOrder, Phrase> ExportSheet::with_ticked_lessons(ExportOrder wante
         if (!ticked_.contains(entry->name)) continue;
         std::string scenario = TRY(navigator_.platform().lesson_text(entry->name));
         wanted.runs.push_back({std::move(scenario)});
-        const CoursePart& part = course_parts()[std::size_t(part_of(*entry) - 1)];
+        const CoursePart& part = *course_part(part_of(*entry));
         wanted.name = file_name_for(ticked_.size() == 1 ? tr(entry->title) : tr(part.name));
     }
     return wanted;
@@ -254,17 +254,16 @@ double ExportSheet::add_lessons(Surface& surface, Box box) {
                  type::action);
     for (const CourseEntry* const entry : lessons) {
         row.y += row.height;
-        add_tick_row(
-            surface,
-            {.id = "export/lesson/" + entry->name,
-             .box = row,
-             .name = fmt::format("{}.{}  {}", entry->part, entry->position, tr(entry->title)),
-             .is_on = ticked_.contains(entry->name),
-             .press =
-                 [this, name = entry->name] {
-                     if (ticked_.erase(name) == 0) ticked_.insert(name);
-                 }},
-            {Color::text, 15});
+        add_tick_row(surface,
+                     {.id = "export/lesson/" + entry->name,
+                      .box = row,
+                      .name = entry->number() + "  " + tr(entry->title),
+                      .is_on = ticked_.contains(entry->name),
+                      .press =
+                          [this, name = entry->name] {
+                              if (ticked_.erase(name) == 0) ticked_.insert(name);
+                          }},
+                     {Color::text, 15});
     }
     return row.bottom();
 }

@@ -13,9 +13,8 @@ export const textOf = (entry) => (entry.is_installed ? `from ${entry.name}\n` : 
 
 export const entryNamed = (name) => entries.find((entry) => entry.name === name);
 
-// The course for course_in() of gui/page/input.hpp, which reads only texts and integers. The
-// description of an exercise would give its answer away.
-export const courseJson = () => JSON.stringify({ entries: played.map((entry) => ({ ...entry, text: "", ...(entry.kind === "exercise" && { about: "", about_pt: "" }), is_staged: entry.is_staged ? 1 : 0 })) });
+// The course for course_in() of gui/page/input.hpp, which reads only texts and integers.
+export const courseJson = () => JSON.stringify({ entries: played.map((entry) => ({ ...entry, text: "", is_staged: entry.is_staged ? 1 : 0 })) });
 
 // The name in the `from` line; undefined without one.
 export const baseOf = (text) => fromLine.exec(text)?.[1];

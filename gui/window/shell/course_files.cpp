@@ -47,10 +47,9 @@ const std::vector<Lesson>& CourseFiles::lessons() {
     lessons_ = listing_->take();
     listing_.reset();
     for (const Lesson& lesson : *lessons_) {
-        // The sentence about an exercise gives its answer away.
         entries_.push_back({.name = lesson.full_name(),
                             .title = lesson.title,
-                            .about = lesson.is_exercise ? Bilingual() : lesson.about,
+                            .about = lesson.about,
                             .part = lesson.session,
                             .position = lesson.position,
                             .minutes = lesson.minutes,

@@ -210,14 +210,13 @@ Expected<std::vector<Slide>, Phrase> Rehearsal::excerpt(std::optional<std::size_
 
 // The sentence about an exercise gives its answer away, so its task stands there instead.
 Storyboard cover_of(const sim::Scenario& scenario, const Translator& tr) {
-    const auto part = std::size_t(scenario.course.session);
+    const CoursePart* const part = course_part(scenario.course.session);
     const Bilingual about = scenario.task.empty() ? Bilingual{scenario.about, scenario.about_pt}
                                                   : Bilingual{scenario.task, scenario.task_pt};
-    Storyboard board{
-        .title = tr(Bilingual{scenario.title, scenario.title_pt}),
-        .about = tr(about),
-        .part = part >= 1 && part <= course_parts().size() ? tr(course_parts()[part - 1].name) : "",
-        .is_lesson = !workshop::stops_of(scenario).empty()};
+    Storyboard board{.title = tr(Bilingual{scenario.title, scenario.title_pt}),
+                     .about = tr(about),
+                     .part = part == nullptr ? "" : tr(part->name),
+                     .is_lesson = !workshop::stops_of(scenario).empty()};
     for (const sim::Homework& one : scenario.homework) {
         board.homework.push_back(
             {tr(Bilingual{one.task, one.task_pt}), tr(Bilingual{one.answer, one.answer_pt})});

@@ -31,6 +31,47 @@ TEST_F(AppTest, TheSearchIgnoresCaseAccentsAndTheLanguage) {
     EXPECT_THAT(words(), HasSubstr("No lesson has these words"));
 }
 
+TEST_F(AppTest, APartWithoutLessonsHasNoCard) {
+    EXPECT_NE(control("part/5"), nullptr);
+    EXPECT_EQ(control("part/4"), nullptr);
+
+    std::erase_if(platform_.entries, [](const CourseEntry& entry) { return entry.part == 1; });
+    press("part/5");
+
+    EXPECT_EQ(control("part/1"), nullptr);
+    EXPECT_THAT(words(), Not(HasSubstr("first hour")));
+}
+
+TEST_F(AppTest, ATeachersOwnLessonStandsAboveTheParts) {
+    platform_.entries.push_back({.name = "mine", .title = {"My lesson", ""}});
+
+    press("part/14");
+
+    EXPECT_LT(control("lesson/mine")->box.y, control("part/1")->box.y);
+    EXPECT_EQ(control("lesson/mine")->value, "From your teacher. ");
+    EXPECT_EQ(control("part/14")->value, "0 of 1 finished");
+}
+
+TEST_F(AppTest, ASavedWorkshopAmongTheLessonsOpensInTheWorkshop) {
+    platform_.entries.push_back({.name = "mine", .title = {"My cluster", ""}, .is_staged = true});
+    platform_.texts["mine"] = "stage records\ncluster brokers 1\nbranch at 2s crash b1\n";
+    play(frame_time * 20);
+
+    press("lesson/mine");
+
+    EXPECT_EQ(app_.frame().screen, ScreenKind::workshop);
+}
+
+TEST_F(AppTest, TheCourseDoesNotGiveTheAnswerOfAnExerciseAway) {
+    platform_.entries.back().about = {"Only more copies help.", ""};
+
+    press("part/14");
+    EXPECT_THAT(words(), Not(HasSubstr("copies help")));
+
+    type_into("search", "copies help");
+    EXPECT_EQ(control("lesson/one-copy"), nullptr);
+}
+
 TEST_F(AppTest, ALessonThatIsNotStagedOpensInDebug) {
     press("part/5");
     press("lesson/leader-crash");
