@@ -51,8 +51,9 @@ export class Site {
         if (baseOf(text) && !entry) return tr("This page does not have the lesson %1.", baseOf(text));
         const { error, isStaged } = this.player.check(expand(text));
         if (error) return error;
+        const isInCourse = entry && text.trim() === textOf(entry).trim() && entryNamed(entry.name.replace(/^twins\//, ""));
         if (isDebug || !isStaged) this.showDebug(text);
-        else if (entry && text === textOf(entry) && entryNamed(entry.name.replace(/^twins\//, ""))) this.showScreens("open_lesson", entry.name);
+        else if (isInCourse) this.showScreens("open_lesson", entry.name);
         else this.#showShared(text);
         return "";
     }

@@ -163,6 +163,12 @@ asStudent("the first lesson is played to its end, and counts as finished after a
     await student.look("course");
 });
 
+asStudent("a link without a final line break opens the lesson of the course", `${pageAddress}#s=from+acks`, laptop, async (student) => {
+    await student.control("continue");
+
+    assert.equal(await hashOf(student), "#s=from+acks%0A");
+});
+
 asStudent("a lesson in the layout Debug counts as finished, and Back returns to the course", pageAddress, laptop, async (student) => {
     await student.fill("search", "acks");
     await student.press("lesson/acks");
