@@ -106,16 +106,19 @@ BandSentence LessonRun::sentence_about(const Result& result, const Translator& t
 }
 
 std::string LessonRun::text_with(const trace::SettingChange& offer) const {
+    const std::size_t own_count = head_.changes.size() - (taken_offer() ? 1 : 0);
+    std::size_t change_count = 0;
     std::string changed;
     for (const workshop::SplitLine& line : workshop::split_lines(text_)) {
-        if (line.word(0) != "change") changed.append(line.text) += '\n';
+        if (line.word(0) != "change" || ++change_count <= own_count)
+            changed.append(line.text) += '\n';
     }
     return changed + "change " + offer.text + "\n";
 }
 
 std::optional<std::size_t> LessonRun::taken_offer() const {
-    if (head_.changes.size() != 1) return std::nullopt;
-    const auto found = std::ranges::find(head_.offers, head_.changes.front());
+    if (head_.changes.empty()) return std::nullopt;
+    const auto found = std::ranges::find(head_.offers, head_.changes.back());
     if (found == head_.offers.end()) return std::nullopt;
     return std::size_t(found - head_.offers.begin());
 }

@@ -41,10 +41,11 @@ public:
 
     const std::string& text() const { return text_; }
 
-    // Returns the scenario with this offer in place of any earlier change.
+    // Returns the scenario with this offer in place of the taken one. The other `change` lines
+    // belong to the exercise itself, and stay, as they do for `glasslog sim course grade`.
     std::string text_with(const trace::SettingChange& offer) const;
 
-    // Returns the index of the offer with which an exercise runs.
+    // Returns the index of the offer with which an exercise runs, which is its last change.
     std::optional<std::size_t> taken_offer() const;
 
     Bilingual offer_name(std::size_t index) const;

@@ -215,6 +215,18 @@ TEST_F(LessonScreenTest, AnExerciseIsExplainedAndFinishedOnlyOnceItIsSolved) {
     EXPECT_THAT(platform_.saved, EndsWith("at 2s\nchange orders flush.messages=1\n"));
 }
 
+TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
+    open("task \"Keep it.\"\noffer p1 acks=1\noffer orders flush.messages=1\n" + power_failure +
+         "change p1 size 5\n");
+
+    for (const char* id : {"stop/3", "choice/0", "continue", "stop/3", "choice/1", "continue"})
+        press_and_rest(id);
+    key(Key::save);
+
+    EXPECT_THAT(platform_.saved,
+                EndsWith("at 2s\nchange p1 size 5\nchange orders flush.messages=1\n"));
+}
+
 TEST_F(LessonScreenTest, AnOfferSaysWhatItsSettingMeans) {
     open("task \"Keep it.\"\noffer orders flush.messages=1\noffer orders partitions 2\n" +
          power_failure);
