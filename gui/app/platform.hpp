@@ -50,7 +50,9 @@ public:
 
     // Lets the user choose a scenario file, and passes its text to App::open_scenario().
     virtual void open_scenario() = 0;
-    virtual void save_scenario(const std::string& scenario) = 0;
+
+    // `name` is suggested for the file, and has no ending.
+    virtual void save_scenario(const std::string& scenario, const std::string& name) = 0;
 
     // Puts a link on the clipboard with which the page or the window opens this scenario.
     virtual void share_scenario(const std::string& scenario) = 0;

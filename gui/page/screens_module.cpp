@@ -30,7 +30,10 @@ void script_debug_scenario(const char* text, std::size_t size, double time_ns);
 [[clang::import_module("page"), clang::import_name("open_scenario")]]
 void script_open_scenario();
 [[clang::import_module("page"), clang::import_name("save_scenario")]]
-void script_save_scenario(const char* text, std::size_t size);
+void script_save_scenario(const char* name,
+                          std::size_t name_size,
+                          const char* text,
+                          std::size_t size);
 [[clang::import_module("page"), clang::import_name("share_scenario")]]
 void script_share_scenario(const char* text, std::size_t size);
 [[clang::import_module("page"), clang::import_name("copy_text")]]
@@ -77,8 +80,8 @@ public:
 
     void open_scenario() override { script_open_scenario(); }
 
-    void save_scenario(const std::string& scenario) override {
-        script_save_scenario(scenario.data(), scenario.size());
+    void save_scenario(const std::string& scenario, const std::string& name) override {
+        script_save_scenario(name.data(), name.size(), scenario.data(), scenario.size());
     }
 
     void share_scenario(const std::string& scenario) override {

@@ -1,5 +1,7 @@
 #include "gui/app/lesson/lesson_screen.hpp"
 
+#include "gui/app/parts/plain_text.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -40,6 +42,7 @@ Expected<void, Phrase> LessonScreen::play(const std::string& scenario) {
         return Unexpected{phrase("This lesson cannot be played: %1", opened.error().text())};
     run_ = std::move(*opened);
     answers_.clear();
+    answer_sheet_.close();
     stage_.show(&run_->workshop(), run_->workshop().first_layer());
     if (poll_.is_inviting()) toggle_invitation();
     navigator_.move_focus("continue");
@@ -87,8 +90,18 @@ void LessonScreen::leave_for_workshop() {
 // The QR code needs the whole screen to be scanned from the last row.
 void LessonScreen::toggle_invitation() {
     navigator_.close_sheet();
+    answer_sheet_.close();
     stage_.view.selected.reset();
     poll_.toggle_invitation();
+}
+
+void LessonScreen::save() {
+    const std::string name =
+        name_.empty() ? file_name_for(run_->head().title) : name_.substr(name_.rfind('/') + 1);
+    const std::optional<std::size_t> offer = run_->taken_offer();
+    if (!offer) return navigator_.platform().save_scenario(run_->text(), name);
+    stage_.view.selected.reset();
+    answer_sheet_.open({name, run_->text(), run_->offer_name(*offer)});
 }
 
 // Some remote controls send the arrows for up and down, which otherwise scroll.
@@ -103,13 +116,13 @@ bool LessonScreen::key(Key key) {
     else if (key == Key::votes)
         poll_.toggle_round();
     else if (key == Key::save)
-        navigator_.platform().save_scenario(run_->text());
+        save();
     else if (is_back)
         run_->go_back();
     else if (is_onward)
         go_on();
     else
-        return key == Key::escape && stage_.escape();
+        return key == Key::escape && (stage_.escape() || answer_sheet_.close());
     return true;
 }
 
@@ -207,7 +220,7 @@ LessonBand LessonScreen::band(const Translator& tr) {
     band.sentence.explain = [this](const Subject& term) { stage_.view.selected = term; };
     if (is_choosing_offer())
         band.detail = tr(Bilingual{run_->head().task, run_->head().task_pt}) + " " +
-                      tr("Choose one to see what it means.");
+                      tr("Click a choice to see what it means.");
     if (is_solved()) band.detail = tr(run_->offer_name(*run_->taken_offer()));
     put_choices(band, tr);
     if (band.choices.empty()) put_aside(band, tr);
@@ -255,20 +268,19 @@ std::vector<LessonBand::Command> LessonScreen::commands(const Translator& tr) {
     Command explore{"play-with", Icon::settings, tr("Play with this cluster"), [this] {
                         leave_for_workshop();
                     }};
+    const Command keep{"save", Icon::save, tr("Save the answer…"), [this] { save(); }};
     if (!run_->is_at_end()) return {onward, again, explore};
     if (is_choosing_offer()) {
         onward.text = tr("Run with this change");
         if (!answer()) onward.refusal = tr("Choose one of the changes first.");
+        if (run_->taken_offer()) return {onward, keep, again, explore};
         return {onward, again, explore};
     }
     const CourseEntry* const next = course_.after(without_twin_folder(name_));
     onward.text = next == nullptr     ? tr("Course")
                   : next->is_exercise ? tr("Next exercise")
                                       : tr("Next lesson");
-    if (is_solved())
-        return {onward,
-                {"save", Icon::save, tr("Save the answer…"), [this] { key(Key::save); }},
-                explore};
+    if (is_solved()) return {onward, keep, explore};
     explore.is_featured = true;
     if (!has_twin_) return {onward, explore, again};
     const Command twin{"twin", Icon::branch, tr("Variant"), [this] {
@@ -284,7 +296,7 @@ std::vector<MenuEntry> LessonScreen::menu(const Translator& tr) {
     if (platform.can_invite_class())
         entries.push_back(
             {"invite", Icon::phone, tr("Invite the class"), [this] { toggle_invitation(); }});
-    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { key(Key::save); }});
+    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { save(); }});
     entries.push_back({"share", Icon::copy, tr("Copy a link to this run"), [this, &platform] {
                            platform.share_scenario(run_->text());
                        }});
@@ -303,6 +315,10 @@ void LessonScreen::lay_out_bars(Composer& composer) {
     const Translator& tr = composer.tr();
     add_lesson_header(composer, header(tr));
     if (!poll_.is_inviting() && !navigator_.is_export_open()) add_band(composer, band(tr));
+}
+
+void LessonScreen::lay_out_sheet(Composer& composer) {
+    stage_.view.selected ? stage_.lay_out_why(composer, name_) : answer_sheet_.lay_out(composer);
 }
 
 void LessonScreen::lay_out_body(Composer& composer) {

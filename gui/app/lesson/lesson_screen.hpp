@@ -4,6 +4,7 @@
 // the sentence and the question. This class decides what those two say and do.
 
 #include "gui/app/course/course.hpp"
+#include "gui/app/lesson/answer_sheet.hpp"
 #include "gui/app/lesson/class_poll.hpp"
 #include "gui/app/lesson/header.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
@@ -20,7 +21,8 @@ public:
         : navigator_(navigator),
           course_(course),
           stage_(navigator, Tools::none),
-          poll_(navigator) {}
+          poll_(navigator),
+          answer_sheet_(navigator) {}
 
     // The screen may be shown only after one of these has succeeded. `name` is that of an entry of
     // the course, or of its twin.
@@ -37,9 +39,7 @@ public:
 
     Progress advance(Duration elapsed) override;
     void lay_out_bars(Composer& composer) override;
-
-    void lay_out_sheet(Composer& composer) override { stage_.lay_out_why(composer, name_); }
-
+    void lay_out_sheet(Composer& composer) override;
     void lay_out_body(Composer& composer) override;
     bool key(Key key) override;
     std::vector<MenuEntry> menu(const Translator& tr) override;
@@ -57,6 +57,7 @@ private:
     void go_on();
     void leave_for_workshop();
     void toggle_invitation();
+    void save();
 
     bool is_choosing_offer() const;
     bool is_solved() const;
@@ -78,6 +79,7 @@ private:
     std::set<std::size_t> failed_offers_;
     StagePane stage_;
     ClassPoll poll_;
+    AnswerSheet answer_sheet_;
 };
 
 }  // namespace glasslog::gui

@@ -42,10 +42,4 @@ void draw_rule(Scene& scene, Box box) {
     scene.rectangle(box, Look::solid(Color::edge));
 }
 
-std::string in_lower_case(std::string text) {
-    for (char& letter : text)
-        letter = letter >= 'A' && letter <= 'Z' ? char(letter - 'A' + 'a') : letter;
-    return text;
-}
-
 }  // namespace glasslog::gui

@@ -48,7 +48,4 @@ private:
 // Draws the hairline that separates a bar or a sheet from its neighbour.
 void draw_rule(Scene& scene, Box box);
 
-// Changes only the letters of ASCII, so each byte keeps its position.
-std::string in_lower_case(std::string text);
-
 }  // namespace glasslog::gui

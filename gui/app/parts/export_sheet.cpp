@@ -1,5 +1,6 @@
 #include "gui/app/parts/export_sheet.hpp"
 
+#include "gui/app/parts/plain_text.hpp"
 #include "gui/app/parts/sheet.hpp"
 #include "gui/app/parts/stage_pane.hpp"
 #include "gui/controls/shapes.hpp"
@@ -50,22 +51,6 @@ constexpr OfferedFormat offered_formats[] = {
      tr_later("Hand-out"),
      tr_later("A PDF with pictures and room to write. A lesson adds its tasks, and a page of "
               "answers.")}};
-
-// "O que é o Kafka?" becomes "o-que-é-o-kafka".
-std::string file_name_for(const std::string& title) {
-    constexpr std::size_t name_bytes_max = 80;
-    std::string plain = in_lower_case(title);
-    const auto is_separator = [](unsigned char c) {
-        return c < 0x80 && (c < 'a' || c > 'z') && (c < '0' || c > '9');
-    };
-    std::ranges::replace_if(plain, is_separator, ' ');
-    std::string name;
-    for (const std::string& word : split(plain, ' ')) {
-        if (name.size() + word.size() > name_bytes_max) break;
-        if (!word.empty()) name += (name.empty() ? "" : "-") + word;
-    }
-    return name.empty() ? "kafka" : name;
-}
 
 void add_tick_row(Surface& surface, Control row, const Letters& letters) {
     Scene& scene = surface.scene;

@@ -1,5 +1,6 @@
 #include "gui/app/screens/settings_sheet.hpp"
 
+#include "gui/app/parts/plain_text.hpp"
 #include "gui/app/parts/sheet.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"

@@ -177,7 +177,7 @@ void WorkshopScreen::run_text(const std::string& scenario) {
 }
 
 void WorkshopScreen::save() {
-    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()));
+    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()), "workshop");
 }
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {

@@ -238,7 +238,7 @@ void Shell::open_scenario() {
         ->setFileMode(QFileDialog::ExistingFile);
 }
 
-void Shell::save_scenario(const std::string& scenario) {
+void Shell::save_scenario(const std::string& scenario, const std::string& name) {
     const auto save = [this, scenario](const QString& path) {
         const auto written = os::replace_file(path.toStdString(), as_bytes(scenario));
         notify(written ? phrase("Saved: %1", path.toStdString())
@@ -248,7 +248,7 @@ void Shell::save_scenario(const std::string& scenario) {
         ask_for_file(tr("Save as a scenario"), {tr("Scenarios (*.scenario)")}, save);
     dialog->setAcceptMode(QFileDialog::AcceptSave);
     dialog->setDefaultSuffix("scenario");
-    dialog->selectFile("workshop.scenario");
+    dialog->selectFile(shown(name) + ".scenario");
 }
 
 // The window does not know where a class keeps its page, so the link is relative.

@@ -60,7 +60,7 @@ public:
     void debug_scenario(const std::string& scenario, Instant time) override;
     void debug_cluster(const std::string& address) override;
     void open_scenario() override;
-    void save_scenario(const std::string& scenario) override;
+    void save_scenario(const std::string& scenario, const std::string& name) override;
     void share_scenario(const std::string& scenario) override;
     void copy_text(const std::string& text) override;
     void export_picture(const Scene& scene, Theme theme) override;

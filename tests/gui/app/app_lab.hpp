@@ -38,7 +38,10 @@ public:
 
     void open_scenario() override {}
 
-    void save_scenario(const std::string& scenario) override { saved = scenario; }
+    void save_scenario(const std::string& scenario, const std::string& name) override {
+        saved = scenario;
+        saved_name = name;
+    }
 
     void share_scenario(const std::string& scenario) override { saved = scenario; }
 
@@ -80,6 +83,7 @@ public:
     std::map<std::string, std::string> texts;  // in place of the files with these names
     std::string debugged;
     std::string saved;
+    std::string saved_name;
     Scene exported;
     bool is_full_screen = false;
 };

@@ -208,11 +208,24 @@ TEST_F(LessonScreenTest, AnExerciseIsExplainedAndFinishedOnlyOnceItIsSolved) {
     EXPECT_THAT(words(), Not(HasSubstr("Only a sync")));
     EXPECT_EQ(platform_.stored["finished"], "");
 
-    for (const char* id : {"choice/1", "continue", "stop/3", "save"})
+    for (const char* id : {"choice/1", "continue", "stop/3", "save", "answer/save"})
         press_and_rest(id);
     EXPECT_THAT(words(), HasSubstr("Only a sync"));
     EXPECT_EQ(platform_.stored["finished"], "restaurant");
     EXPECT_THAT(platform_.saved, EndsWith("at 2s\nchange orders flush.messages=1\n"));
+}
+
+TEST_F(LessonScreenTest, AWrongAnswerIsSavedUnderTheNamesOfItsExerciseAndItsStudent) {
+    open("task \"Keep it.\"\noffer p1 acks=1\n" + power_failure);
+    for (const char* id : {"stop/3", "choice/0", "continue", "stop/3", "save"})
+        press_and_rest(id);
+
+    type_into("answer/student", "../João Silva");
+    key(Key::enter);
+
+    EXPECT_EQ(platform_.saved_name, "restaurant-joão-silva");
+    EXPECT_THAT(platform_.saved, EndsWith("change p1 acks=1\n"));
+    EXPECT_EQ(control("answer/student"), nullptr);
 }
 
 TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
@@ -222,6 +235,7 @@ TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
     for (const char* id : {"stop/3", "choice/0", "continue", "stop/3", "choice/1", "continue"})
         press_and_rest(id);
     key(Key::save);
+    press("answer/save");
 
     EXPECT_THAT(platform_.saved,
                 EndsWith("at 2s\nchange p1 size 5\nchange orders flush.messages=1\n"));

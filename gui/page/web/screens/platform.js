@@ -2,7 +2,7 @@
 
 import { showShare } from "../dialogs.js";
 import { el } from "../dom.js";
-import { courseJson, entryNamed, fileNameOf, shorten, textLengthMax, textOf } from "../library.js";
+import { courseJson, entryNamed, shorten, textLengthMax, textOf } from "../library.js";
 import { paint } from "../painter.js";
 import { copy, linkOf, save } from "../share.js";
 
@@ -67,7 +67,7 @@ export function platformImports(instanceOf, store, site) {
         debug_lesson: later((name) => site.showDebug(textOf(entryNamed(name)))),
         debug_scenario: later((text, time) => site.showDebug(text, `seek ${time}`)),
         open_scenario: () => chooseFile((text) => site.openText(text)),
-        save_scenario: withText((text) => save(fileNameOf(text), text)),
+        save_scenario: withText((name, at, size) => save(`${name}.scenario`, instanceOf().textAt(at, size))),
         share_scenario: later((text) => showShare(shorten(text), { isCopied: copy(linkOf(shorten(text))) })),
         copy_text: later(copy),
         export_picture: () => exportPicture(instanceOf().drawing),

@@ -1,0 +1,30 @@
+#include "gui/app/parts/plain_text.hpp"
+
+#include "gui/controls/surface.hpp"
+
+#include <algorithm>
+
+namespace glasslog::gui {
+
+std::string in_lower_case(std::string text) {
+    for (char& letter : text)
+        letter = letter >= 'A' && letter <= 'Z' ? char(letter - 'A' + 'a') : letter;
+    return text;
+}
+
+std::string file_name_for(const std::string& title) {
+    constexpr std::size_t name_bytes_max = 80;
+    std::string plain = in_lower_case(title);
+    const auto is_separator = [](unsigned char c) {
+        return c < 0x80 && (c < 'a' || c > 'z') && (c < '0' || c > '9');
+    };
+    std::ranges::replace_if(plain, is_separator, ' ');
+    std::string name;
+    for (const std::string& word : split(plain, ' ')) {
+        if (name.size() + word.size() > name_bytes_max) break;
+        if (!word.empty()) name += (name.empty() ? "" : "-") + word;
+    }
+    return name.empty() ? "kafka" : name;
+}
+
+}  // namespace glasslog::gui

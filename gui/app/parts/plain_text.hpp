@@ -1,0 +1,15 @@
+#pragma once
+
+// Texts as a search compares them, and as files are named.
+
+#include <string>
+
+namespace glasslog::gui {
+
+// Changes only the letters of ASCII.
+std::string in_lower_case(std::string text);
+
+// "O que é o Kafka?" becomes "o-que-é-o-kafka".
+std::string file_name_for(const std::string& title);
+
+}  // namespace glasslog::gui
