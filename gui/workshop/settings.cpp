@@ -233,4 +233,11 @@ std::vector<Setting> settings_of(const Part& part, const sim::Scenario& setup) {
     return load == nullptr ? std::vector<Setting>() : settings_of_load(*load);
 }
 
+int min_in_sync_replicas(const std::string& topic, const sim::Scenario& setup) {
+    const sim::TopicSpec* const spec = sim::find_topic(setup, topic);
+    const broker::Properties values =
+        spec == nullptr ? broker::Properties() : properties_of_topic(*spec, setup);
+    return config::value_in(values, settings::min_insync_replicas);
+}
+
 }  // namespace glasslog::gui::workshop

@@ -14,4 +14,6 @@ const char* plain_sentence_of(std::string_view key);
 // Returns nothing for a group, and for a part that the set-up does not have.
 std::vector<Setting> settings_of(const Part& part, const sim::Scenario& setup);
 
+int min_in_sync_replicas(const std::string& topic, const sim::Scenario& setup);
+
 }  // namespace glasslog::gui::workshop

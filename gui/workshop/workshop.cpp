@@ -308,6 +308,10 @@ std::vector<Setting> Workshop::settings_of(const Part& part) const {
     return workshop::settings_of(part, parts_->inventory().setup());
 }
 
+int Workshop::min_in_sync_replicas(const std::string& topic) const {
+    return workshop::min_in_sync_replicas(topic, parts_->inventory().setup());
+}
+
 // --- the scenario
 
 std::string Workshop::text() const {

@@ -98,6 +98,9 @@ public:
     // Those that a beginner is likely to want come first.
     std::vector<Setting> settings_of(const Part& part) const;
 
+    // Returns the value that applies to a topic now.
+    int min_in_sync_replicas(const std::string& topic) const;
+
     // --- the scenario
 
     // Returns a scenario for `glasslog sim run`, which ends at edge(), or later if the text

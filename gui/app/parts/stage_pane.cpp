@@ -190,29 +190,4 @@ std::string StagePane::moment_sentence(const Translator& tr) const {
     return sentence_of(*cluster_->model().moment, cluster_->model().cast, tr);
 }
 
-std::string StagePane::outage_sentence(const Translator& tr) const {
-    const StageModel& model = cluster_->model();
-    const auto count_replicas = [&](const PartitionName& partition, bool is_up) {
-        return std::ranges::count_if(model.brokers, [&](const StageBroker& broker) {
-            return broker.node.is_up() == is_up &&
-                   std::ranges::count(broker.logs, partition, &StageLog::partition) > 0;
-        });
-    };
-    for (const StageBroker& broker : model.brokers) {
-        if (broker.node.is_up()) continue;
-        for (const StageLog& log : broker.logs) {
-            if (count_replicas(log.partition, true) > 0) continue;
-            if (count_replicas(log.partition, false) > 1)
-                return tr("All replicas of partition %1 are off, so it waits for one of them.",
-                          log.partition.partition);
-            return tr(
-                "Partition %1 waits for %2, which has its only copy. With more replicas, another "
-                "broker would take over.",
-                log.partition.partition,
-                model.cast.name_of(broker.node.name, tr));
-        }
-    }
-    return {};
-}
-
 }  // namespace glasslog::gui

@@ -47,10 +47,6 @@ public:
     // Returns the sentence about the present moment; empty between moments.
     std::string moment_sentence(const Translator& tr) const;
 
-    // Returns a sentence about a partition whose replicas are all off; empty if there is no such
-    // one.
-    std::string outage_sentence(const Translator& tr) const;
-
     StageView view;
 
 private:

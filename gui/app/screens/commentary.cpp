@@ -5,6 +5,7 @@
 #include "gui/stage/model/moment_text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::gui {
 namespace {
@@ -57,8 +58,9 @@ Duration Commentary::pace(Duration elapsed) {
 // queue, a record that is sent during a fail-over would leave no time to read about the election.
 Progress Commentary::follow(const StageModel& model) {
     if (model.moment && model.moment != seen_) see(*model.moment);
-    if (untold_.empty()) return {};
+    const bool was_telling = std::exchange(was_telling_, is_telling());
     if (reading_time_left_ > Duration()) return {false, reading_time_left_};
+    if (untold_.empty()) return {was_telling};
     told_ = untold_.front();
     untold_.pop_front();
     if (significance_of(*told_) != Significance::minor) reading_time_left_ = reading_time_min;

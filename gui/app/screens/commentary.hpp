@@ -22,6 +22,9 @@ public:
     // Ends the slow motion of the present moment, and the time to read its sentence.
     void hurry() { slow_time_left_ = reading_time_left_ = {}; }
 
+    // True until the audience has had time to read about all moments.
+    bool is_telling() const { return !untold_.empty() || reading_time_left_ > Duration(); }
+
     // Returns the sentence about the last moment, or else the suggestion of how to cause one.
     std::string sentence(const Cast& cast, const Bilingual& suggestion, const Translator& tr) const;
 
@@ -33,6 +36,7 @@ private:
     std::deque<Moment> untold_;
     Duration slow_time_left_;
     Duration reading_time_left_;
+    bool was_telling_ = false;  // at the last follow()
 };
 
 // Adds a dark band with one large sentence at the bottom.

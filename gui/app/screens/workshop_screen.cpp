@@ -4,6 +4,7 @@
 #include "gui/app/parts/sheet.hpp"
 #include "gui/app/parts/timeline.hpp"
 #include "gui/app/parts/top_bar.hpp"
+#include "gui/app/screens/outage.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
 
@@ -195,8 +196,11 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
         return {
             tr("This is the past. Play to see it again, or change something to begin a branch."),
             Color::accent};
-    if (std::string outage = stage_.outage_sentence(tr); !outage.empty())
+    if (std::string outage = outage_sentence(workshop_->model(), tr); !outage.empty())
         return {outage, Color::harm};
+    if (std::string why = waiting_sentence(*workshop_, tr);
+        !why.empty() && !commentary_.is_telling())
+        return {why, Color::harm};
     if (navigator_.is_presenting())
         return {commentary_.sentence(workshop_->model().cast, suggestion_, tr), Color::text};
     return {has_selected_ ? "" : first_hint(workshop_->model(), tr), Color::accent};

@@ -163,6 +163,59 @@ TEST_F(AppTest, APartitionWithoutAnotherCopySaysWhyNoBrokerTakesOver) {
     EXPECT_THAT(words(), HasSubstr("nobody can read it until"));
 }
 
+class WaitingRecordTest : public AppTest {
+protected:
+    // Returns the caption after the producer has sent a record to a cluster with this fault.
+    std::string caption_after(const std::string& step) {
+        app_.open_workshop(
+            "cluster brokers 2 controllers 1 broker.session.timeout.ms=1000 "
+            "broker.heartbeat.interval.ms=200\n"
+            "topic orders replicas 2 min.insync.replicas=2\n"
+            "load shop produce orders rate 0/s acks=all delivery-timeout 60min\n"
+            "branch at 2s " +
+            step + "\n");
+        play(Duration::seconds(10));
+        EXPECT_THAT(words(), Not(HasSubstr("Records for")));
+        press("send/shop");
+        play(Duration::seconds(6));
+        return app_.frame().announcement;
+    }
+};
+
+TEST_F(WaitingRecordTest, TheWorkshopNamesTooFewReplicasInSync) {
+    EXPECT_THAT(caption_after("crash follower(orders-0)"),
+                HasSubstr("in sync (1, but min.insync.replicas=2)"));
+}
+
+TEST_F(WaitingRecordTest, TheWorkshopNamesACutLinkToAnAudienceToo) {
+    app_.present();
+
+    EXPECT_THAT(caption_after("cut shop | leader(orders-0)"), HasSubstr("the link to its leader"));
+}
+
+TEST_F(WaitingRecordTest, TheWorkshopNamesAMissingLeader) {
+    EXPECT_THAT(caption_after("crash c1\nbranch at 3s crash leader(orders-0)"),
+                HasSubstr("until it has a leader"));
+}
+
+TEST_F(AppTest, AMomentKeepsItsIdWhileNewerOnesPushItAlongTheTimeline) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    std::map<std::string, std::string> names;
+
+    for (int i = 0; i < 4; ++i) {
+        press("switch/b1");
+        ASSERT_TRUE(rest());
+        for (const Control& mark : app_.frame().panels.back().controls) {
+            if (!mark.id.starts_with("moment/")) continue;
+            EXPECT_EQ(names.try_emplace(mark.id, mark.name).first->second, mark.name) << mark.id;
+        }
+    }
+
+    EXPECT_TRUE(names.contains("moment/0"));
+    EXPECT_EQ(control("moment/0"), nullptr);
+}
+
 TEST_F(AppTest, ADisabledControlSaysWhy) {
     app_.open_workshop();
     ASSERT_TRUE(rest());
