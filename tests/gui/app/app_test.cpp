@@ -198,6 +198,30 @@ TEST_F(WaitingRecordTest, TheWorkshopNamesAMissingLeader) {
                 HasSubstr("until it has a leader"));
 }
 
+TEST_F(AppTest, WaitingRecordsDoNotMoveTheButtonSend) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("switch/b1");
+    ASSERT_TRUE(rest());
+    const auto places = [this] {
+        std::vector<double> tops;
+        app_.set_appearance({.is_motion_reduced = true});
+        for (double height = 560; height <= 800; height += 20) {
+            app_.resize({1366, height});
+            app_.update();
+            tops.push_back(control("send/shop")->box.y);
+        }
+        return tops;
+    };
+    const std::vector<double> before = places();
+
+    press("send/shop");
+    play(Duration::seconds(2));
+
+    EXPECT_EQ(places(), before);
+    EXPECT_NE(control("queue/shop"), nullptr);
+}
+
 TEST_F(AppTest, AMomentKeepsItsIdWhileNewerOnesPushItAlongTheTimeline) {
     app_.open_workshop();
     ASSERT_TRUE(rest());

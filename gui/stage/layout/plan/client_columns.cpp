@@ -9,6 +9,7 @@ namespace {
 
 constexpr double abreast_gap = 10;
 constexpr double abreast_width_max = 220;
+constexpr double queue_row_height = 36;
 
 // Returns the box of one of `count` cards that stand side by side in the middle of a column.
 Box box_abreast(Box column, std::size_t index, std::size_t count) {
@@ -45,7 +46,8 @@ ProducerPlan sized_producer(const StageProducer& producer,
     ProducerPlan card{&producer, style};
     if (style != ProducerStyle::line) {
         if (producer.lost_count > 0) card.lost_height = 44;
-        if (shows_queue(producer, model, view)) card.queue_height = 36;
+        if (!is_for_building(view.tools) && shows_queue(producer, model, view))
+            card.queue_height = queue_row_height;
     }
     const bool has_options = view.tools == Tools::workshop;
     const auto set = [&](double height, double port) {
@@ -71,6 +73,22 @@ double height_of(const std::vector<ProducerPlan>& cards, double gap) {
     for (const ProducerPlan& card : cards)
         sum += card.box.height + gap;
     return sum;
+}
+
+// Waiting records must not move the button Send under the user's hand. So they get only the room
+// that the cards leave, and none above the form. The status of each card still counts them.
+void add_queues_from_form_on(std::vector<ProducerPlan>& cards,
+                             const StageModel& model,
+                             const StageView& view,
+                             double spare) {
+    const auto form = std::ranges::find_if(cards, &ProducerPlan::has_form);
+    for (auto card = form == cards.end() ? cards.begin() : form; card != cards.end(); ++card) {
+        if (card->style == ProducerStyle::line || spare < queue_row_height) continue;
+        if (!shows_queue(*card->producer, model, view)) continue;
+        card->queue_height = queue_row_height;
+        card->box.height += queue_row_height;
+        spare -= queue_row_height;
+    }
 }
 
 // Lists the producers in the largest styles that fit, and returns the gap between them.
@@ -278,13 +296,19 @@ bool has_plain_consumers(const StageModel& model, const StageView& view) {
 
 double plan_producers(Plan& plan, const StageModel& model, const StageView& view, Box column) {
     const bool has_ghost = view.tools == Tools::workshop && !plan.is_upright && !view.is_cutting;
-    if (has_ghost) column.height -= ghost_height + 12;
+    const double ghost_room = has_ghost ? ghost_height + 12 : 0;
+    column.height -= ghost_room;
     const double gap = size_producers(plan, model, view, column);
     std::vector<ProducerPlan>& cards = plan.producers;
     // Programs come and go on a real cluster, and must not move the form under the user's hand.
     if (view.tools == Tools::real) std::ranges::stable_partition(cards, &ProducerPlan::has_form);
+    const double height = height_of(cards, gap);
     const bool is_folding =
-        !plan.has_producers_abreast && cards.size() > 2 && height_of(cards, gap) > column.height;
+        !plan.has_producers_abreast && cards.size() > 2 && height > column.height;
+    if (is_for_building(view.tools) && !is_folding)
+        add_queues_from_form_on(cards, model, view, column.height + ghost_room - height);
+    // Without its ghost, the button that adds a producer stands in the heading.
+    const bool is_ghost_displaced = height_of(cards, gap) > std::max(height, column.height);
     while (is_folding && !view.is_unfolded && cards.size() > 1 &&
            height_of(cards, gap) + gap + fold_height > column.height)
         cards.erase(cards.end() - (cards.back().has_form() ? 2 : 1));
@@ -302,7 +326,7 @@ double plan_producers(Plan& plan, const StageModel& model, const StageView& view
     }
     if (cards.empty() && is_for_building(view.tools)) {
         plan.add_producer = {column.x, end, column.width, inviting_height + 28};
-    } else if (has_ghost) {
+    } else if (has_ghost && !is_ghost_displaced) {
         plan.add_producer = {column.x, end + 12, column.width, ghost_height};
     }
     return plan.add_producer.empty() ? end : plan.add_producer.bottom();
