@@ -74,6 +74,8 @@ WorkshopScreen::Work WorkshopScreen::stored_work() const {
 void WorkshopScreen::store_work() {
     stored_revision_ = workshop_->revision();
     stored_draft_ = editor_.draft();
+    // A trial with the cluster of a lesson must not cost the user the cluster that they have built.
+    if (back_to_lesson_ && !last_work_.scenario.empty() && !last_work_.is_from_lesson) return;
     navigator_.platform().store(stored_scenario_key, workshop_->text());
     navigator_.platform().store(stored_draft_key, stored_draft_.value_or(""));
 }

@@ -334,6 +334,18 @@ TEST_F(LessonScreenTest, TryingALessonTwiceKeepsTheUsersOwnClusterInTheMenu) {
     EXPECT_THAT(words(), HasSubstr("Broker 2"));
 }
 
+TEST_F(LessonScreenTest, TryingALessonKeepsTheUsersOwnClusterForTheNextVisit) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press_and_rest("add-broker");
+    open(power_failure);
+
+    for (const char* id : {"play-with", "switch/b1"})
+        press_and_rest(id);
+
+    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("add broker b2"));
+}
+
 TEST_F(LessonScreenTest, WithoutAClusterOfTheUserTheMenuHasTheLastTrial) {
     open(power_failure);
 
