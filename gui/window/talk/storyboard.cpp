@@ -51,6 +51,8 @@ private:
     void see_stop();
     void keep_frame();
     bool wants_result() const;
+    Expected<LessonRun::Result, Phrase> judge(LessonRun& run, const Meter& meter) const;
+    Expected<std::string, Phrase> right_offers(const Meter& meter) const;
     Outcome add_result(const Meter& meter);
     Expected<std::vector<Slide>, Phrase> excerpt(std::optional<std::size_t> stop);
 
@@ -178,13 +180,32 @@ bool Rehearsal::wants_result() const {
     return lesson_.kind() != LessonKind::lesson || stop_count_ < stops_.size();
 }
 
-Outcome Rehearsal::add_result(const Meter& meter) {
+Expected<LessonRun::Result, Phrase> Rehearsal::judge(LessonRun& run, const Meter& meter) const {
     const LessonRun::Result* result = nullptr;
     while (result == nullptr) {
         TRY(meter.reach(share_done()));
-        result = lesson_.judge_a_little();
+        result = run.judge_a_little();
     }
-    Slide slide = result_slide(lesson_, *result, tr_);
+    return *result;
+}
+
+// An exercise does not name its right offer, so each is run. Returns "C: orders: replicas 1 → 3. ".
+Expected<std::string, Phrase> Rehearsal::right_offers(const Meter& meter) const {
+    const std::vector<trace::SettingChange>& offers = lesson_.head().offers;
+    std::string text;
+    for (std::size_t i = 0; i < offers.size(); ++i) {
+        const auto changed = LessonRun::open(lesson_.text_with(offers[i]));
+        if (!changed) continue;
+        const LessonRun::Result result = TRY(judge(**changed, meter));
+        if (result.is_held) text += choice_letter(i) + ": " + tr_(lesson_.offer_name(i)) + ". ";
+    }
+    return text;
+}
+
+Outcome Rehearsal::add_result(const Meter& meter) {
+    const LessonRun::Result result = TRY(judge(lesson_, meter));
+    Slide slide = result_slide(lesson_, result, tr_);
+    if (slide.quiz) slide.quiz->solution.insert(0, TRY(right_offers(meter)));
     slide.stage = slides_.empty() ? picture() : slides_.back().stage;
     slides_.push_back(std::move(slide));
     return {};

@@ -15,7 +15,7 @@ struct Quiz {
     std::vector<std::string> choices;
     std::optional<std::size_t> right = {};  // An exercise does not name its right offer.
     bool is_revealed = false;
-    std::string solution = {};  // It explains an exercise among the answers of a hand-out.
+    std::string solution = {};  // the right offers of an exercise, and the reason
 
     // Returns "B: It delivers as before", or the solution.
     std::string answer() const;

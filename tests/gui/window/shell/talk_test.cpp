@@ -338,6 +338,14 @@ TEST_F(TalkTest, TheHandoutOfAnExerciseHasItsTaskItsStoryItsOffersAndItsSolution
                       HasSubstr("Answers\nTea\n1\nNothing helps.")));
 }
 
+TEST_F(TalkTest, TheKeyOfAnExerciseNamesTheOfferThatSolvesIt) {
+    const Storyboard run =
+        storyboard({bytes_in(GLASSLOG_SOURCE_DIR "/scenarios/lessons/exercises/one-copy.scenario")
+                        .toStdString()});
+
+    EXPECT_THAT(printed_words(run), HasSubstr("\n1\nC: orders: replicas 1 → 3. Only replicas"));
+}
+
 // The course test checks the pictures.
 TEST_F(TalkTest, TheHandoutOfTheWholeCourseIsLegible) {
     Talk course{{}, Language::portuguese};
