@@ -319,7 +319,7 @@ Explanation LiveCluster::why(const Subject& subject, const Translator& tr) const
                                   .text = tr("Each producer chooses the partition with a hash of "
                                              "the key. This window uses murmur2, "
                                              "as Java does. kcat uses another hash, unless it gets "
-                                             "-X partitioner=murmur2_random, so "
+                                             "-X partitioner=murmur2, so "
                                              "the same key can go to another partition.")});
     return explanation;
 }

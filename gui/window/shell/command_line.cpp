@@ -130,15 +130,8 @@ Expected<void, QString> check_combination(const QCommandLineParser& parser) {
 // Returns the first option that only the layout Debug understands, or "" if there is no such one.
 QString debug_option_in(const QCommandLineParser& parser) {
     if (parser.isSet("layout") && parser.value("layout") != "present") return "--layout";
-    const QStringList options{"do",
-                              "at",
-                              "seed",
-                              "select",
-                              "no-stops",
-                              "from",
-                              "to",
-                              "zookeeper",
-                              "schema-registry"};
+    const QStringList
+        options{"do", "at", "seed", "select", "from", "to", "zookeeper", "schema-registry"};
     for (const QString& option : options) {
         if (parser.isSet(option)) return "--" + option;
     }
@@ -180,8 +173,8 @@ manual::Command command_line() {
     std::vector<manual::Option> options{
         {{"--lesson"},
          "NAME",
-         "Play this lesson or exercise; glasslog sim course lessons lists them. With --export, "
-         "there can be several, separated by commas."},
+         "Play the lesson or exercise with this name or number (1.4); glasslog sim course lessons "
+         "lists them. With --export, there can be several, separated by commas."},
         {{"--part"}, "NUMBER", "With --export: all lessons of this part; 1 is the first hour."},
         {{"--workshop"}, "", "Open the workshop, with the scenario INPUT if there is one."},
         {{"--allow-guests"},
@@ -202,14 +195,12 @@ manual::Command command_line() {
          "Language: en or pt_BR (default: the last one, or from LANG).",
          {"en", "pt_BR"}},
         {{"--theme"}, "THEME", "Colours: light, dark, projector or print.", words_of(theme_names)},
-        {{"--reduced-motion"}, "", "Let things jump to their places instead of moving."},
         {{"--layout"},
          "LAYOUT",
          "Open the layout Debug with these panes: teach, debug, present or print. With present, a "
          "lesson stays on the stage, and fills the screen.",
          words_of(layout_names)},
         {{"--size"}, "SIZE", "Size of the picture or the window (1920x1080)."},
-        {{"--no-stops"}, "", "Do not pause at the stops of a lesson."},
         {{"--class"}, "", "Let phones take part, and print the address that they open."},
         {{"--class-port"}, "PORT", "The port for --class (default: 8092, or else any free one)."},
         {{"--at"}, "TIME", "Show this time of the run (3s, 250ms)."},
@@ -277,8 +268,6 @@ Expected<Request, QString> read_request(const QCommandLineParser& parser) {
     request.theme = options.one_of<Theme>("theme", theme_names);
     request.layout = options.one_of<Layout>("layout", layout_names);
     request.size = options.size();
-    request.is_motion_reduced = parser.isSet("reduced-motion");
-    request.has_stops = !parser.isSet("no-stops");
     request.has_class = parser.isSet("class");
     if (const auto port = options.number("class-port", 0, UINT16_MAX))
         request.class_port = std::uint16_t(*port);
@@ -297,6 +286,11 @@ Expected<Request, QString> read_request(const QCommandLineParser& parser) {
     TRY(options.outcome);
     TRY(check_combination(parser));
     return request;
+}
+
+QString unknown_lesson(const QString& name) {
+    return QString("--lesson '%1': expected a name or a number from glasslog sim course lessons")
+        .arg(name);
 }
 
 }  // namespace glasslog::gui

@@ -33,8 +33,6 @@ struct Request {
     std::optional<Theme> theme;
     std::optional<Layout> layout;
     std::optional<QSize> size;
-    bool is_motion_reduced = false;
-    bool has_stops = true;
     bool has_class = false;
     std::optional<std::uint16_t> class_port;
 
@@ -59,5 +57,8 @@ struct Request {
 
 // The error names the first invalid option.
 Expected<Request, QString> read_request(const QCommandLineParser& parser);
+
+// Returns the error for a value of --lesson.
+QString unknown_lesson(const QString& name);
 
 }  // namespace glasslog::gui

@@ -3,7 +3,7 @@
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/os/process.hpp"
 #include "gui/window/paint/painter.hpp"
-#include "sim/language/parser/token_reader.hpp"
+#include "gui/workshop/text/pieces.hpp"
 
 #include <algorithm>
 
@@ -11,15 +11,6 @@ namespace glasslog::gui {
 namespace {
 
 constexpr std::size_t scenario_file_bytes_max = 1 << 20;
-
-// Removes the next line from the text, and returns its tokens. They are empty if it is invalid.
-std::optional<sim::TokenReader> take_scenario_line(std::string_view& text) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    auto tokens = sim::TokenReader::split(line, "", 1);
-    if (!tokens) return std::nullopt;
-    return std::move(*tokens);
-}
 
 Expected<std::string, Phrase> read_scenario_text(const QString& path) {
     const auto bytes = os::read_file(path.toStdString(), scenario_file_bytes_max);
@@ -30,11 +21,9 @@ Expected<std::string, Phrase> read_scenario_text(const QString& path) {
 }  // namespace
 
 bool has_stage_line(std::string_view scenario) {
-    while (!scenario.empty()) {
-        std::optional<sim::TokenReader> line = take_scenario_line(scenario);
-        if (line && line->skip("stage")) return true;
-    }
-    return false;
+    return std::ranges::any_of(
+        workshop::split_lines(scenario),
+        [](const workshop::SplitLine& line) { return line.word(0) == "stage"; });
 }
 
 void CourseFiles::begin_listing() {
@@ -66,7 +55,8 @@ const std::vector<CourseEntry>& CourseFiles::entries() {
 
 const Lesson* CourseFiles::find(const std::string& name) {
     const auto found = std::ranges::find_if(lessons(), [&](const Lesson& lesson) {
-        return lesson.name == shown(name) || lesson.full_name() == name;
+        const std::string number = fmt::format("{}.{}", lesson.session, lesson.position);
+        return lesson.name == shown(name) || lesson.full_name() == name || number == name;
     });
     return found == lessons().end() ? nullptr : &*found;
 }
@@ -89,14 +79,17 @@ std::string CourseFiles::expanded(std::string_view text) {
     if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
     std::string scenario = scenario_in_link(text).value_or(std::string(text));
     std::erase(scenario, '\r');
-    std::string_view rest = scenario;
-    std::optional<sim::TokenReader> line = take_scenario_line(rest);
-    while (line && line->is_empty() && !rest.empty())
-        line = take_scenario_line(rest);
-    if (!line || !line->skip("from")) return scenario;
-    const auto installed = read_scenario_text(installed_path(line->peek().text));
+    const std::vector<workshop::SplitLine> lines = workshop::split_lines(scenario);
+    auto line = std::ranges::find_if(lines, [](const workshop::SplitLine& one) {
+        return !one.is_blank() && !one.is_comment();
+    });
+    if (line == lines.end() || line->word(0) != "from") return scenario;
+    const auto installed = read_scenario_text(installed_path(std::string(line->word(1))));
     if (!installed) return scenario;
-    return *installed + (installed->ends_with('\n') ? "" : "\n") + std::string(rest);
+    const std::string rest =
+        ++line == lines.end() ? ""
+                              : scenario.substr(std::size_t(line->text.data() - scenario.data()));
+    return *installed + (installed->ends_with('\n') ? "" : "\n") + rest;
 }
 
 }  // namespace glasslog::gui

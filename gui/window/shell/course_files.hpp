@@ -31,7 +31,7 @@ public:
     const std::vector<Lesson>& lessons();
     const std::vector<CourseEntry>& entries();
 
-    // Returns null if there is no lesson or exercise with this name, or this full name.
+    // Returns null if there is no lesson or exercise with this name, full name or number ("1.4").
     const Lesson* find(const std::string& name);
 
     // Returns the scenario in a file, as expanded() does.

@@ -101,13 +101,7 @@ Expected<Opening, QString> lesson_opening(const Request& request, CourseFiles& c
         return Unexpected{QString("the lessons are not installed; name a file, see --help")};
     const std::string name = request.lesson.value_or(course.lessons().front().name).toStdString();
     const Lesson* const lesson = course.find(name);
-    if (lesson == nullptr) {
-        QStringList names;
-        for (const Lesson& known : course.lessons())
-            names << known.name;
-        return Unexpected{
-            QString("--lesson '%1': expected one of %2").arg(shown(name), names.join(", "))};
-    }
+    if (lesson == nullptr) return Unexpected{unknown_lesson(shown(name))};
     if (!lesson->is_staged || !request.debug_option.isEmpty())
         return in_debug({.paths = {lesson->path}, .seed = request.input.seed}, course.simulator());
     const auto text = course.read(lesson->path);
@@ -239,7 +233,6 @@ Success open_first(Opening opening,
     if (debug == nullptr) return {};
     Preferences preferences = settings.preferences();
     preferences.layout = request.layout.value_or(preferences.layout);
-    preferences.has_stops = preferences.has_stops && request.has_stops;
     shell.show_debug(std::move(debug->source), debug->input, preferences);
     if (request.has_class) TRY(start_class(*shell.debug(), request.class_port));
     return go_to_first_moment(*shell.debug(), request);
@@ -277,7 +270,6 @@ Success launch(const Request& request, bool has_display) {
     Appearance& appearance = shell.appearance;
     appearance.language = request.language.value_or(appearance.language);
     appearance.theme = request.theme.value_or(appearance.theme);
-    appearance.is_motion_reduced = appearance.is_motion_reduced || request.is_motion_reduced;
     shell.class_port = request.class_port;
     shell.use_own_clock(request.is_interactive() && request.script.isEmpty());
     show_shell(shell, request, settings);

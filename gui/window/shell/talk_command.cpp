@@ -27,9 +27,7 @@ Expected<QStringList, QString> exported_paths(const Request& request, CourseFile
     for (const QString& name : request.lesson.value_or("").split(',', Qt::SkipEmptyParts)) {
         const Lesson* const lesson = course.find(name.toStdString());
         paths << (lesson == nullptr ? course.installed_path(name.toStdString()) : lesson->path);
-        if (!paths.back().isEmpty()) continue;
-        return Unexpected{
-            QString("--lesson '%1': unknown; glasslog sim course lessons lists them").arg(name)};
+        if (paths.back().isEmpty()) return Unexpected{unknown_lesson(name)};
     }
     if (!request.part) return paths;
     for (const CourseEntry& entry : course.entries()) {

@@ -152,7 +152,7 @@ TEST_F(ExportTest, ErrorsArePrintedInOneLine) {
     EXPECT_EQ(run({"--at", "3"}),
               "2 glasslog-gui: --at '3': expected a time, such as 3s or 250ms\n");
     EXPECT_THAT(run({"--lesson", "ack"}),
-                StartsWith("2 glasslog-gui: --lesson 'ack': expected one of"));
+                StartsWith("2 glasslog-gui: --lesson 'ack': expected a name or a number"));
     EXPECT_THAT(run({"--export", "a.doc"}), StartsWith("2 glasslog-gui: a.doc: unknown format"));
     EXPECT_THAT(run({"--export", "no/a.svg"}), StartsWith("2 glasslog-gui: no/a.svg"));
     EXPECT_EQ(run({"--screenshot", "out.png"}), "0 ");

@@ -351,6 +351,12 @@ TEST_F(ShellTest, AnExerciseCanHaveTheNameOfALesson) {
     EXPECT_EQ(control("aside/title").name, "First watch what goes wrong. Then comes your task:");
 }
 
+TEST_F(ShellTest, ALessonAndAnExerciseAreFoundByTheirNumbers) {
+    EXPECT_EQ(course_.find("1.4"), course_.find("textbook"));
+    EXPECT_EQ(course_.find("14.4"), course_.find("exercises/blackout"));
+    EXPECT_NE(course_.find("14.4"), nullptr);
+}
+
 TEST_F(ShellTest, AWholeClassVotesFromOneAddress) {
     shell_.class_port = 0;
     screens().act([](App& app) {
