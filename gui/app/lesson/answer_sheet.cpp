@@ -29,7 +29,7 @@ void AnswerSheet::lay_out(Composer& composer) {
     if (!answer_) return;
     const Sheet sheet{.id = "answer",
                       .icon = Icon::save,
-                      .title = composer.tr()("Your answer"),
+                      .title = composer.tr("Your answer"),
                       .close = [this] { close(); },
                       .narrow_share = 0.9};
     add_sheet(composer, sheet, [this](Surface& surface, Size size) {

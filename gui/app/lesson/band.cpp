@@ -264,7 +264,7 @@ double height_of_band(const LessonBand& band, Size window, const Translator& tr)
 
 void add_band(Composer& composer, const LessonBand& band) {
     const Box place = composer.take_bottom(height_of_band(band, composer.window(), composer.tr()));
-    composer.add({"band", composer.tr()("Lesson"), place},
+    composer.add({"band", composer.tr("Lesson"), place},
                  Color::band,
                  [&](Surface& surface, Size size) {
                      BandLayout layout(surface, band);

@@ -112,7 +112,7 @@ void ClassPoll::lay_out_invitation(Composer& composer) {
                                  : Box{16, code.bottom() + 16, size.width - 32, 0};
         return add_directions(surface, text, is_wide) + 16;
     };
-    composer.add({"invitation", composer.tr()("Invite the class"), composer.room()},
+    composer.add({"invitation", composer.tr("Invite the class"), composer.room()},
                  Color::ground,
                  draw);
 }

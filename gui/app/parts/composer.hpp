@@ -28,6 +28,9 @@ public:
 
     const Translator& tr() const { return blank_.tr; }
 
+    // xgettext finds the text in tr("…"), but not in tr()("…").
+    std::string tr(const char* text) const { return blank_.tr(text); }
+
     Box take_top(double height);
     Box take_bottom(double height);
     Box take_right(double width);

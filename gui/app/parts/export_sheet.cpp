@@ -154,7 +154,7 @@ void ExportSheet::save() {
 void ExportSheet::lay_out(Composer& composer) {
     const Sheet sheet{.id = "export",
                       .icon = Icon::picture,
-                      .title = composer.tr()("Export"),
+                      .title = composer.tr("Export"),
                       .close = [this] { close(); },
                       .width = 380,
                       .narrow_share = 0.9,

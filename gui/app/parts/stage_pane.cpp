@@ -131,7 +131,7 @@ double StagePane::lay_out(Surface& surface, Box room) {
 }
 
 void StagePane::lay_out_panel(Composer& composer, const std::string& id) {
-    composer.add({id, composer.tr()("Stage"), composer.room()},
+    composer.add({id, composer.tr("Stage"), composer.room()},
                  Color::ground,
                  [&](Surface& surface, Size size) {
                      return lay_out(surface, {0, 0, size.width, size.height});

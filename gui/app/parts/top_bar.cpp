@@ -251,7 +251,7 @@ void add_menu(Composer& composer, Navigator& navigator, Screen& screen) {
         composer,
         {.id = "menu",
          .icon = Icon::menu,
-         .title = composer.tr()("Menu"),
+         .title = composer.tr("Menu"),
          .close = [&navigator] { navigator.toggle_menu(); },
          .width = 340,
          .narrow_share = 0.8},

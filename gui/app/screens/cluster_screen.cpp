@@ -56,7 +56,7 @@ Progress ClusterScreen::advance(Duration elapsed) {
 void ClusterScreen::lay_out_bars(Composer& composer) {
     add_top_bar(composer, navigator_, Tab::cluster, is_running() ? &stage_ : nullptr);
     if (!is_running()) return;
-    composer.add({"address", composer.tr()("Address"), composer.take_bottom(88)},
+    composer.add({"address", composer.tr("Address"), composer.take_bottom(88)},
                  Color::card,
                  [&](Surface& surface, Size size) {
                      draw_rule(surface.scene, {0, 0, size.width, 1});
@@ -67,7 +67,7 @@ void ClusterScreen::lay_out_bars(Composer& composer) {
 
 void ClusterScreen::lay_out_body(Composer& composer) {
     if (is_running()) return stage_.lay_out_panel(composer, "cluster");
-    composer.add({"invitation", composer.tr()("Real cluster"), composer.room()},
+    composer.add({"invitation", composer.tr("Real cluster"), composer.room()},
                  Color::ground,
                  [&](Surface& surface, Size size) { return add_invitation(surface, size); });
 }

@@ -95,7 +95,7 @@ void add_commentary_band(Composer& composer, const std::string& sentence, Color 
         box.y += std::max(0.0, box.height - wrapped_height(letters, sentence, box.width)) / 2;
         return add_paragraph(surface, "caption", box, sentence, letters);
     };
-    composer.add({"commentary", composer.tr()("What is happening"), composer.take_bottom(64)},
+    composer.add({"commentary", composer.tr("What is happening"), composer.take_bottom(64)},
                  Color::band,
                  draw);
 }

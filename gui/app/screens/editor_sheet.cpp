@@ -42,7 +42,7 @@ void EditorSheet::lay_out(Composer& composer, const Workshop& workshop) {
     if (revision_ != workshop.revision()) text_ = workshop.text();
     revision_ = workshop.revision();
     consent_ = workshop.consent();
-    const std::string title = composer.tr()("Scenario");
+    const std::string title = composer.tr("Scenario");
     add_sheet(
         composer,
         {.id = "editor",

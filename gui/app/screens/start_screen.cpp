@@ -61,7 +61,7 @@ void StartScreen::lay_out_bars(Composer& composer) {
 
 void StartScreen::lay_out_body(Composer& composer) {
     composer.add(
-        {"start", composer.tr()("Course"), composer.room()},
+        {"start", composer.tr("Course"), composer.room()},
         Color::ground,
         [&](Surface& surface, Size size) {
             const double margin = std::max(size.width < narrow_width ? 16.0 : 36.0,

@@ -221,7 +221,7 @@ void WorkshopScreen::lay_out_bars(Composer& composer) {
         add_suggestion(composer);
     }
     composer.add({"time",
-                  composer.tr()("Time and tools"),
+                  composer.tr("Time and tools"),
                   composer.take_bottom(has_band  ? 64
                                        : is_wide ? 80
                                                  : 100)},

@@ -105,3 +105,9 @@ msgstr[1] ""
     assert re.findall(r'^    \{(".*)\},$', source, re.MULTILINE) == [
         r'"wrapped\073 \133and\135 \"escaped\"\\", "${a}\n"', r'"g\004h", "i"',
         '"%1 one", "e", 0', '"%1 many", "e", 0', '"%1 one", "f", 1', '"%1 many", "f", 1']
+
+
+def test_no_text_is_passed_in_a_way_that_xgettext_overlooks():
+    overlooked = re.compile(r'\.tr\(\)\(\s*"')
+
+    assert [path.name for path in (ROOT / "gui").rglob("*.cpp") if overlooked.search(path.read_text("utf-8"))] == []
