@@ -77,7 +77,9 @@ nav:
           - how-to/debug-a-run.md
           - how-to/give-a-talk.md
           - how-to/hold-a-class.md
-          - how-to/*.md
+          - how-to/publish-the-page.md
+      - Em português:
+          - how-to/*.pt.md
   - Examples:
       - examples/*/README.md
       - Em português:

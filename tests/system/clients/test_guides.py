@@ -10,15 +10,16 @@ pytestmark = pytest.mark.timeout(700)
 
 TUTORIALS = ["first-cluster", "first-failing-seed", "first-guest", "first-property", "first-election-rule",
              "first-lesson"]
+TRANSLATED_GUIDES = ["how-to/give-a-talk", "how-to/hold-a-class", "how-to/publish-the-page"]
 
 
 @pytest.mark.quick
-@pytest.mark.parametrize("name", TUTORIALS)
+@pytest.mark.parametrize("name", [f"tutorials/{name}" for name in TUTORIALS] + TRANSLATED_GUIDES)
 def test_a_translation_has_the_same_blocks(name):
     translated = [(language, text.replace("# código de saída", "# exit code"))
-                  for language, text in blocks_of(f"docs/tutorials/{name}.pt.md")]
+                  for language, text in blocks_of(f"docs/{name}.pt.md")]
 
-    assert translated == blocks_of(f"docs/tutorials/{name}.md")
+    assert translated == blocks_of(f"docs/{name}.md")
 
 
 @pytest.mark.parametrize("name", [
