@@ -165,7 +165,9 @@ void show_keys(MainWindow& window) {
 
 void open_next_lesson(MainWindow& window) {
     const std::vector<Lesson> lessons = list_lessons(window.simulator());
-    const auto at = std::ranges::find(lessons, base_name(window), &Lesson::name);
+    // An exercise can have the name of a lesson. Only a twin or a copy is found by its name.
+    auto at = std::ranges::find(lessons, window.input().paths.value(0), &Lesson::path);
+    if (at == lessons.end()) at = std::ranges::find(lessons, base_name(window), &Lesson::name);
     if (lessons.end() - at < 2) return window.leave({Exit::To::course});
     const Lesson& next = *(at + 1);
     if (next.is_staged) return window.leave({Exit::To::lesson, next.full_name()});

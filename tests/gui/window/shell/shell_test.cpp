@@ -351,6 +351,15 @@ TEST_F(ShellTest, AnExerciseCanHaveTheNameOfALesson) {
     EXPECT_EQ(control("aside/title").name, "First watch what goes wrong. Then comes your task:");
 }
 
+TEST_F(ShellTest, InDebugAnExerciseWithTheNameOfALessonLeadsToTheNextExercise) {
+    shell_.debug_lesson("exercises/blackout");
+    settle();
+
+    ASSERT_EQ(play("next-lesson"), "");
+
+    EXPECT_EQ(screens().frame().lesson, "exercises/long-break");
+}
+
 TEST_F(ShellTest, ALessonAndAnExerciseAreFoundByTheirNumbers) {
     EXPECT_EQ(course_.find("1.4"), course_.find("textbook"));
     EXPECT_EQ(course_.find("14.4"), course_.find("exercises/blackout"));
