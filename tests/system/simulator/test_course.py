@@ -128,6 +128,12 @@ def test_page_has_the_whole_course_by_default(sim):
     assert (entries[-10]["name"], entries[-10]["kind"]) == ("exercises/one-copy", "exercise")
 
 
+def test_page_takes_the_names_that_the_list_of_exercises_has(sim):
+    names = [line.split()[1] for line in sim("course", "lessons", "--exercises").stdout.splitlines()]
+
+    assert entries_of(sim, *names) == entries_of(sim, "exercises")
+
+
 def test_page_expands_an_own_file(sim):
     rest = 'scenario "</script>@SCENARIOS@"\n'
 
