@@ -46,7 +46,8 @@ Head head_of(const trace::ScenarioHead& scenario) {
     for (const trace::SettingChange& offer : scenario.offers)
         head.offers.push_back(offer.text);
     for (const trace::SettingChange& change : scenario.changes) {
-        head.change += (head.change.empty() ? "" : ", ") + change.text;
+        const bool is_offer = std::ranges::count(head.offers, change.text) > 0;
+        head.change = (is_offer || head.change.empty() ? "" : head.change + ", ") + change.text;
         head.settings.push_back(change);
     }
     return head;

@@ -63,7 +63,15 @@ std::string scenario_text(const Origin& origin) {
 
 std::string with_change(const std::string& scenario, const std::string& change) {
     std::vector<std::string> lines = split(scenario, '\n');
-    std::erase_if(lines, [](const std::string& line) { return line.starts_with("change "); });
+    std::vector<std::vector<std::string>> offered;
+    for (const std::string& line : lines) {
+        if (!line.starts_with("offer ")) continue;
+        offered.push_back(split(line, ' '));
+        offered.back().front() = "change";
+    }
+    std::erase_if(lines, [&](const std::string& line) {
+        return std::ranges::count(offered, split(line, ' ')) > 0;
+    });
     return join(lines, "\n") + "\nchange " + change + "\n";
 }
 

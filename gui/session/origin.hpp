@@ -46,7 +46,8 @@ Origin origin_of(const std::string& scenario);
 // The scenario with a `branch` line for each act.
 std::string scenario_text(const Origin& origin);
 
-// The scenario with this `change` line instead of its own. change: "p1 acks=all".
+// Returns the scenario with a change, such as "p1 acks=all", in place of the offer that it has
+// taken. Its other changes belong to the exercise itself, and stay.
 std::string with_change(const std::string& scenario, const std::string& change);
 
 // Returns a scenario as the simulator prints it, with this seed instead of its own.

@@ -265,5 +265,13 @@ TEST_F(BranchTest, ARecordedRunWithAnotherPastIsReported) {
     EXPECT_THAT(session_.problem(), HasSubstr("The past of this branch differs"));
 }
 
+TEST(OriginTest, AnOfferReplacesTheTakenOneAndKeepsTheChangesOfTheExercise) {
+    const std::string exercise = "offer  p1 acks=1\noffer  p1 acks=all\nchange p1 size 5\n";
+
+    const std::string changed = with_change(exercise + "change p1 acks=1\n", "p1 acks=all");
+
+    EXPECT_EQ(changed, exercise + "change p1 acks=all\n");
+}
+
 }  // namespace
 }  // namespace glasslog::gui
