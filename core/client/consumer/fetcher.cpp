@@ -16,7 +16,7 @@ constexpr std::size_t chunks_max = 2;
 
 constexpr std::size_t bookmarks_max = 8;  // per partition
 
-// Stands for the epoch of an offset that was given without one. Every leader seems older.
+// Stands for the epoch of an offset that any leader may have committed. Every leader seems older.
 constexpr LeaderEpoch unknown_epoch{INT32_MAX};
 
 std::int64_t timestamp_of(const StartAt& start) {
@@ -414,6 +414,11 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     if (position == nullptr) return;
     position->last_fetch_error = answer.error_code;
     if (answer.error_code == WireError::offset_out_of_range) {
+        // The epoch of a batch is not that of the leader which has committed it. Suppose that A
+        // appends offset 3 in epoch 0, B leads epoch 1 without it, and A commits it in epoch 2.
+        // If B has not learnt that it is deposed, it refuses offset 4 with a later epoch than ours.
+        if (asked.leader != position->fetched_from && position->fetched_epoch != no_leader_epoch)
+            position->fetched_epoch = unknown_epoch;
         if (asked.leader_epoch < position->fetched_epoch) {
             confirm_leader(asked, *position);
             again_later(*position);
@@ -460,6 +465,7 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     }
     position->fetched = *next;
     position->fetched_epoch = chunk.last_epoch();
+    position->fetched_from = asked.leader;
     position->chunks.push_back(std::move(chunk));
 }
 

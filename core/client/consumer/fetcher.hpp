@@ -108,6 +108,7 @@ private:
         Offset fetched = no_offset;
         LeaderEpoch consumed_epoch = no_leader_epoch;
         LeaderEpoch fetched_epoch = no_leader_epoch;  // the batch before `fetched` has it
+        NodeId fetched_from = no_node;                // this broker has served that batch
         bool is_confirming = false;                   // see confirm_leader()
         bool is_overdue = false;                      // see fetch()
         std::uint64_t passed_over_count = 0;  // responses in a row without room for its records

@@ -174,6 +174,16 @@ TEST_F(TwoBrokersTest, KeepsItsPositionIfALeaderIsOlderThanTheRecordsThatItHasRe
     expect_to_stay_at_20();
 }
 
+TEST_F(TwoBrokersTest, KeepsItsPositionIfAnOutdatedLeaderIsNewerThanItsLastRecord) {
+    broker_.logs[0].leader_epoch = LeaderEpoch{1};
+    second_.logs[0].leader_epoch = LeaderEpoch{2};
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{20}, LeaderEpoch{0}});
+
+    expect_to_stay_at_20();
+}
+
 TEST_F(TwoBrokersTest, KeepsItsPositionWithoutEpochsIfABrokerNamesAnotherLeader) {
     hide_epochs();
     second_.logs[0].leader = NodeId{2};
@@ -239,7 +249,7 @@ TEST_F(ConsumerTest, DoesNotGoBackIfItsLeaderRestartsWithAnEarlierLogStart) {
     broker_.logs[0].start = 8;
     make({.out_of_range = OutOfRange::earliest});
     consumer_->add({partition_, Offset{5}, LeaderEpoch{0}});
-    ASSERT_TRUE(run_until([&] { return !broker_.fetched.empty(); }));
+    ASSERT_TRUE(run_until([&] { return broker_.fetched.size() == 2; }));
 
     broker_.logs[0].start = 0;
     broker_.logs[0].leader_epoch = LeaderEpoch{2};
