@@ -140,6 +140,7 @@ private:
     bool is_seal_outdated() const;
     void expect_records();
     void expect_active_indexes();
+    void name_active_indexes();
     void set_merged_segments_aside();
     bool lacks_successor(const SegmentClaim& claim) const;
     void expect_segment(Offset base);

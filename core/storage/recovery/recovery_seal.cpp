@@ -232,6 +232,17 @@ void RecoveryJob::expect_active_indexes() {
         find(segment_file_name(last.base, SegmentFile::time_index), "it is missing");
 }
 
+// A crash can have taken these files before the seal claims the first record of their segment.
+void RecoveryJob::name_active_indexes() {
+    for (const SegmentFile kind : {SegmentFile::offset_index, SegmentFile::time_index}) {
+        queue_.emplace_back(OpenFile{scratch_slot,
+                                     segment_path(segment_.base, kind),
+                                     runtime::OpenMode::create_or_append});
+        queue_.emplace_back(CloseFile{scratch_slot});
+    }
+    queue_.emplace_back(SyncDirectory{plan_.directory});
+}
+
 void RecoveryJob::find(const std::string& name, const std::string& reason) {
     find({path(name), reason});
 }
@@ -382,8 +393,8 @@ Step RecoveryJob::skip_damaged_segment() {
     return trust_segment();
 }
 
-// The log opens with the records before the damage. Only the seal is written, so that the next
-// start expects the same records.
+// The log opens with the records before the damage. The seal is written, so that the next start
+// expects the same records.
 Step RecoveryJob::stop_at_damage(DamageExtent extent) {
     RecoveredLog& log = *result_;
     Seal& seal = file_.seal;
@@ -394,6 +405,8 @@ Step RecoveryJob::stop_at_damage(DamageExtent extent) {
     const Offset later = extent == DamageExtent::rest_of_log ? found_.back().base : Offset(0);
     // The log counts the batches before the damage as durable, so the next start must miss them.
     if (pass_ == Pass::recover && broken_.position > 0) queue_.emplace_back(SyncFile{active_slot});
+    if (is_last() && seal.synced_end <= segment_.base && segment_.base < segment_.end)
+        name_active_indexes();
     seal.synced_end = std::max({seal.synced_end, synced_end_, later, segment_.end});
     seal.log_start = plan_.open.log_start;
     seal.epoch_file = epoch_file_sum_;
@@ -416,6 +429,11 @@ Step RecoveryJob::stop_at_damage(DamageExtent extent) {
     if (!plan_.open.is_tiered) log.log_start = std::max(log.log_start, found_.front().base);
     log.snapshot_end = log.log_end;
     log.epochs.truncate_from_end(log.log_end);
+    // The recovery point must not pass records whose epochs the file lacks, because the next start
+    // would call that file damaged (compare_epochs).
+    if (flushed_end_ < log.log_end && epochs_between(file_epochs_, flushed_end_, log.log_end) !=
+                                          epochs_between(log.epochs, flushed_end_, log.log_end))
+        log.unsaved_epochs = flushed_end_;
     log.segments.push_back(std::exchange(segment_, {}));
     log.active = std::move(indexes_);
     is_stopped_ = true;
