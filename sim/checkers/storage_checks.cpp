@@ -349,7 +349,9 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
         std::min<std::int64_t>(partition.loosest.delete_retention_ms, INT32_MAX) -
         model_.clock_error_ms() - 1;
     const auto own = read.tables.find(partition.name);
-    const KeyTable table = own == read.tables.end() ? KeyTable() : own->second;
+    const KeyTable table = before_early_commits(own == read.tables.end() ? KeyTable() : own->second,
+                                                log,
+                                                next->second);
     auto evidence = table_matches_log(after_unread_tombstones(table, log, next->second),
                                       log,
                                       partition.fate,

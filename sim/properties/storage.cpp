@@ -372,6 +372,24 @@ KeyTable after_unread_tombstones(KeyTable table, const UncompactedLog& log, Offs
     return table;
 }
 
+KeyTable before_early_commits(KeyTable table, const UncompactedLog& log, Offset next) {
+    for (const CommittedBatch& batch : log.batches()) {
+        if (!log.is_committed_early(batch)) continue;
+        for (const FileRecord& record : batch.records) {
+            const auto entry = table.find(record.key_hash);
+            const std::uint64_t value_hash = entry == table.end() ? 0 : entry->second;
+            if (record.offset >= next || value_hash != record.value_hash) continue;
+            const auto latest = log.latest().find(record.key_hash);
+            if (latest == log.latest().end()) {
+                table.erase(record.key_hash);
+            } else if (latest->second.offset < record.offset) {
+                table[record.key_hash] = latest->second.value_hash;
+            }
+        }
+    }
+    return table;
+}
+
 std::optional<Evidence> table_matches_log(KeyTable table,
                                           const UncompactedLog& log,
                                           const PartitionFate& fate,

@@ -91,6 +91,10 @@ std::optional<std::string> marker_outlives_data(const ReplicaFiles& files);
 // the cleaner has passed, because Kafka may remove them (delete.retention.ms).
 KeyTable after_unread_tombstones(KeyTable table, const UncompactedLog& log, Offset next);
 
+// Takes back the records below `next` that a replica has served before their marker was committed.
+// The coordinator has decided the commit by then (KIP-98), but the log does not count them yet.
+KeyTable before_early_commits(KeyTable table, const UncompactedLog& log, Offset next);
+
 // The consumer has read the partition to its end. It may have missed a tombstone that compaction
 // has removed, and any record below the log start. A tombstone that was committed after
 // `expired_before` is still in every log.

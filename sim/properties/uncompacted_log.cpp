@@ -120,6 +120,7 @@ void UncompactedLog::cut_to(Offset end) {
     batches_.resize(batches_.size() - from(end).size());
     fate_.offsets.resize(static_cast<std::size_t>(this->end().value()));
     fate_.unrecognized.erase(fate_.unrecognized.lower_bound(end), fate_.unrecognized.end());
+    early_commits_.erase(early_commits_.lower_bound(end), early_commits_.end());
     has_lost_batches_ = true;
     last_segment_ = no_offset;
     latest_.clear();

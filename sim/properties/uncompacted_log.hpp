@@ -7,6 +7,7 @@
 #include "sim/properties/log_files.hpp"
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -59,6 +60,13 @@ public:
     // A leader has appended a batch, which may be committed much later.
     void see_append(Offset base, LeaderEpoch epoch, Instant now) { appends_[{base, epoch}] = now; }
 
+    // A replica may serve the open batch at `base`, although its commit marker is not committed.
+    void see_early_commit(Offset base) { early_commits_.insert(base); }
+
+    bool is_committed_early(const CommittedBatch& batch) const {
+        return batch.is_open() && early_commits_.contains(batch.facts.base_offset);
+    }
+
     // Adds the next committed batch.
     void add(FileBatch batch, const CommitTime& time);
 
@@ -97,6 +105,7 @@ private:
     std::vector<CommittedBatch> batches_;
     std::map<std::pair<Offset, LeaderEpoch>, Instant> appends_;  // from end() on
     std::map<std::uint64_t, FileRecord> latest_;
+    std::set<Offset> early_commits_;
     std::map<ProducerId, std::size_t> open_;  // the index of the first batch of each transaction
     std::map<ProducerId, std::size_t> last_;  // that of its last batch, since the last loss
     Offset last_segment_ = no_offset;         // where end() probably is

@@ -136,17 +136,22 @@ bool has_open_wound(const DiskImage& disk, const std::string& path) {
     });
 }
 
-// A voter that loses its last records together with their seal cannot tell that from a torn write.
-bool is_unsealed_quorum_tail(const DiskImage& disk, const Wound& wound) {
+// True if the wound has taken the last records of a voter, without changing any others.
+bool shortens_quorum_log(const DiskImage& disk, const Wound& wound) {
     const auto partition = partition_in_path(wound.path);
     const auto name = segment_file_of(wound);
     if (!partition || partition->topic != metadata_topic || !name ||
-        name->kind != storage::SegmentFile::log || !disk.is_open(wound) ||
+        name->kind != storage::SegmentFile::log ||
         (wound.sort == Wound::Sort::changed && !wound.former_file))
         return false;
+    const auto bases = bases_in(disk, storage::parent_of(wound.path), storage::SegmentFile::log);
+    return bases.empty() || bases.back() <= name->base;
+}
+
+// A voter that loses its last records together with their seal cannot tell that from a torn write.
+bool is_unsealed_quorum_tail(const DiskImage& disk, const Wound& wound) {
     const std::string folder = storage::parent_of(wound.path);
-    const auto bases = bases_in(disk, folder, storage::SegmentFile::log);
-    return (bases.empty() || bases.back() <= name->base) &&
+    return shortens_quorum_log(disk, wound) && disk.is_open(wound) &&
            has_open_wound(disk, fmt::format("{}/{}", folder, storage::seal_file_name));
 }
 
@@ -216,6 +221,7 @@ void DamageChecks::note(const Property& property,
 
 void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
+    if (cluster_.ensemble().has_server(node)) see_ensemble_log(node, kind);
     kind.match(
         [&](const kinds::DiskState&) { see_wounds(node); },
         [&](const kinds::NodeStarted&) { see_start(node); },
@@ -233,6 +239,22 @@ void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
         },
         [&](const kinds::NodeCrashed&) { see_end(node); },
         [&](const kinds::LeaderChanged& e) { see_leader(node, e); });
+}
+
+// This is may_pass_for_torn() for a server of the ensemble, whose log the model does not follow. A
+// sync is complete only with its claim in the seal, and the server confirms no record before that.
+void DamageChecks::see_ensemble_log(NodeId node, const trace::AnyKind& kind) {
+    Offset& synced = ensemble_synced_.try_emplace(node, Offset(0)).first->second;
+    if (const auto* const e = kind.as<trace::kinds::LogSynced>()) synced = e->upto;
+    if (const auto* const e = kind.as<trace::kinds::LogTruncated>()) synced = e->to;
+    const auto* const opened = kind.as<trace::kinds::LogOpened>();
+    if (opened == nullptr || opened->log_end < synced) return;
+    synced = opened->log_end;
+    for (const Wound& wound : world_.disk(node).wounds()) {
+        Case& known = cases_[node][wound.fault];
+        if (known.is_opening && shortens_quorum_log(world_.disk(node), wound))
+            known.forgiven_effects = UINT64_MAX;
+    }
 }
 
 const TrackedReplica* DamageChecks::replica_of(NodeId node, const Wound& wound) const {

@@ -46,6 +46,7 @@ private:
         std::optional<Uuid> topic_id = {};
     };
 
+    void see_ensemble_log(NodeId node, const trace::AnyKind& kind);
     void see_wounds(NodeId node);
     void see_start(NodeId node);
     void see_found(NodeId node, const trace::kinds::DamageFound& found);
@@ -70,6 +71,7 @@ private:
     const PromiseModel& model_;
     Reporter report_;
     std::map<NodeId, std::map<FaultId, Case>> cases_;
+    std::map<NodeId, Offset> ensemble_synced_;
 };
 
 }  // namespace glasslog::sim

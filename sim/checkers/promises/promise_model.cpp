@@ -113,11 +113,11 @@ std::map<ProducerId, log::EndMarker> first_markers_from(const DiskImage& disk,
 }
 
 // After a restart, a transaction has ended for a replica if its log has the marker, even above the
-// high watermark (`last-stable-offset-exact` allows this). So it can hide aborted records
-// before their marker is committed, as a leader or as a follower that serves consumers.
-void note_uncommitted_aborts(TrackedPartition& partition,
-                             const TrackedReplica& replica,
-                             World& world) {
+// high watermark (`last-stable-offset-exact` allows this). So it can hide aborted records, and
+// serve committed ones, before their marker is committed, as a leader or as a follower.
+void note_uncommitted_markers(TrackedPartition& partition,
+                              const TrackedReplica& replica,
+                              World& world) {
     if (!replica.log.is_open ||
         std::min(replica.opened_end, replica.log.end) <= partition.records.end())
         return;
@@ -129,7 +129,10 @@ void note_uncommitted_aborts(TrackedPartition& partition,
     for (const CommittedBatch& batch : batches) {
         const auto marker = markers.find(batch.facts.producer_id);
         if (!batch.is_open() || marker == markers.end()) continue;
-        if (marker->second.kind != log::EndMarker::Kind::abort) continue;
+        if (marker->second.kind != log::EndMarker::Kind::abort) {
+            partition.records.see_early_commit(batch.facts.base_offset);
+            continue;
+        }
         for (Offset at = batch.facts.base_offset; at <= batch.facts.last_offset; at = at + 1) {
             const auto index = static_cast<std::size_t>(at.value());
             if (index < partition.fate.offsets.size())
@@ -162,7 +165,7 @@ std::string served_folder_of(const DiskImage& disk, const TrackedPartition& part
 // new leader's, as in Kafka (UnifiedLog.truncateTo). Retention has deleted nothing by this event.
 void move_or_repeat_log_start(TrackedPartition& partition, TrackedReplica& replica, Offset to) {
     const bool is_repeated = to == replica.log_start && !partition.losses().empty();
-    partition.move_log_start(replica, to);
+    partition.delete_below(replica, to);
     if (is_repeated) partition.previous_log_start = partition.fate.log_start;
 }
 
@@ -299,9 +302,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             ++replica->generation;
         },
         [&](const kinds::LogStartMoved& e) {
-            if (!is_open(e)) return;
-            replica->log.start_at(e.to);
-            move_or_repeat_log_start(*partition, *replica, e.to);
+            if (is_open(e)) move_or_repeat_log_start(*partition, *replica, e.to);
         },
         [&](const kinds::SegmentDeleted& e) {
             if (is_open(e)) replica->awaits_repair = false;
@@ -341,7 +342,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     partition->reopen(replica, log_in_files(disk, folder, opened), opened.log_start);
     if (!is_metadata) read_limits(*partition, replica);
     if (!open_wounds_.empty()) update_outage(*partition);
-    note_uncommitted_aborts(*partition, replica, cluster_.world());
+    note_uncommitted_markers(*partition, replica, cluster_.world());
 }
 
 void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) {
@@ -428,7 +429,7 @@ void PromiseModel::commit(TrackedPartition& partition, const TrackedReplica& lea
                                leader.log.high_watermark,
                                {world.now(), producer_expiration_ms()});
         for (const auto& [machine, replica] : partition.replicas)
-            note_uncommitted_aborts(partition, replica, world);
+            note_uncommitted_markers(partition, replica, world);
     } else {
         partition.fate.offsets.resize(static_cast<std::size_t>(partition.committed.end().value()));
     }

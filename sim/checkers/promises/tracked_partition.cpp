@@ -285,6 +285,20 @@ void TrackedPartition::move_log_start(TrackedReplica& replica, Offset start) {
     fate.log_start = std::max(fate.log_start, common);
 }
 
+// Lost records can return with a later leader. Before it commits them again, a follower may delete
+// them, because its saved high watermark covers them (Kafka's UnifiedLog.deletableSegments).
+void TrackedPartition::delete_below(TrackedReplica& replica, Offset start) {
+    const auto last = replica.log.from(start - 1);
+    const bool is_lost =
+        last != replica.log.batches.end() && last->base < start &&
+        std::ranges::any_of(
+            losses(),
+            [&](const Loss& loss) { return start <= loss.to && last->epoch < loss.epoch; });
+    replica.log.start_at(start);
+    move_log_start(replica, is_lost ? std::min(start, committed.end()) : start);
+    replica.log_start = start;
+}
+
 // A pass swaps its segments in several groups, so the records that replace others can lie beyond
 // `end`. A deposed leader goes on compacting until it learns of a loss. So does a replica that has
 // restarted, up to its saved high watermark, which the trace does not show.

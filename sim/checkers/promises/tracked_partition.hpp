@@ -156,6 +156,9 @@ struct TrackedPartition {
 
     void move_log_start(TrackedReplica& replica, Offset start);
 
+    // The running replica has deleted its records below `start`.
+    void delete_below(TrackedReplica& replica, Offset start);
+
     // The replica has compacted its records below `end`.
     void compact(const TrackedReplica& replica, Offset end);
 

@@ -145,6 +145,21 @@ TEST_F(StoragePropertiesTest, ATableMayKeepAKeyOnlyUntilItsConsumerHasPassedTheT
     EXPECT_EQ(judgement_at(Offset(2)), Judgement::is_violated);
 }
 
+TEST_F(StoragePropertiesTest, ATableMayHaveAnOpenRecordOnlyIfAReplicaHasItsCommitMarker) {
+    write(0, 10);
+    write(1, 11, true);
+    const auto judgement_with = [&](std::uint64_t value) {
+        const KeyTable table = before_early_commits({{key, value}}, log_, log_.end());
+        return judgement_of(table_matches_log(table, log_, fate_, now_));
+    };
+    EXPECT_EQ(judgement_with(11), Judgement::is_violated);
+
+    log_.see_early_commit(Offset(1));
+
+    EXPECT_EQ(judgement_with(11), Judgement::holds);
+    EXPECT_EQ(judgement_with(12), Judgement::is_violated);
+}
+
 TEST_F(StoragePropertiesTest, ARetryMayBeStoredAgainOnlyAfterItsProducerHasExpired) {
     write(0, 10);
     wait(expiration_ms);

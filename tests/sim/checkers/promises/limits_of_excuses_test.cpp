@@ -8,6 +8,7 @@
 #include "sim/checkers/history_reader.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/clock_errors.hpp"
+#include "sim/checkers/promises/damage_checks.hpp"
 #include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
@@ -391,6 +392,24 @@ TEST(LimitsOfExcusesTest, ARecoveryDeletesNothingOnlyAtExactlyTheFormerStart) {
     EXPECT_EQ(deleted_below(Offset(11)), Offset(11));
 }
 
+// The leader of epoch 2 has lost the offsets 0 to 4, and the next one has committed nothing yet.
+TEST(LimitsOfExcusesTest, AFollowerMayDeleteUncommittedRecordsOnlyIfTheyWereCommittedBefore) {
+    const auto deleted_below = [](Offset end, LeaderEpoch epoch) {
+        PartitionFate fate;
+        TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
+        fate.losses.push_back({.to = Offset(5), .at = Instant(), .epoch = LeaderEpoch(2)});
+        TrackedReplica replica;
+        replica.log.leader_epoch = LeaderEpoch(3);
+        replica.log.batches.push_back({Offset(0), end - 1, epoch, 0});
+        partition.delete_below(replica, end);
+        return fate.log_start;
+    };
+
+    EXPECT_EQ(deleted_below(Offset(5), LeaderEpoch(1)), Offset(0));
+    EXPECT_EQ(deleted_below(Offset(6), LeaderEpoch(1)), Offset(6));
+    EXPECT_EQ(deleted_below(Offset(5), LeaderEpoch(3)), Offset(5));
+}
+
 // A cluster without steps and without checkers.
 struct BareCluster {
     explicit BareCluster(const std::string& text) : scenario(*parse_scenario(text, "bare")) {}
@@ -529,6 +548,41 @@ TEST(LimitsOfExcusesTest, OnlyALeaderWhoseClockIsBehindMayKeepAnExpiredZnode) {
     EXPECT_TRUE(is_due_after_jump(bare.cluster.ensemble().follower().value(), -60));
     EXPECT_FALSE(is_due_after_jump(leader, -60));
     EXPECT_TRUE(is_due_after_jump(leader, 120));
+}
+
+// The checker sees no report of damage, as if the server had opened its log in silence.
+TEST(LimitsOfExcusesTest, AServerOfTheEnsembleMayLoseOnlyUnsyncedRecordsInSilence) {
+    const auto objects = [](bool are_syncs_complete) {
+        BareCluster bare("cluster ensemble z1 z2 z3\nload x random /shop every 100ms\nend at 9s\n");
+        const PromiseModel model(bare.cluster, bare.history, false);
+        bool has_objected = false;
+        DamageChecks checks(bare.cluster,
+                            model,
+                            Reporter([&](const Property& one, const Evidence&) {
+                                has_objected |= &one == &property::damage_reported;
+                            }));
+        bare.world.observe([&](const trace::Event& event) {
+            const auto pass = [&](const auto& kind) {
+                if (kind) checks.see(event.node, *kind);
+            };
+            pass(trace::decode<kinds::NodeStarted>(event));
+            pass(trace::decode<kinds::LogOpened>(event));
+            if (are_syncs_complete) pass(trace::decode<kinds::LogSynced>(event));
+        });
+        bare.cluster.begin();
+        bare.world.run_for(Duration::seconds(4));
+        const NodeId server = *bare.world.find_node("z3");
+        bare.world.crash(server);
+        bare.world.inject(
+            OutdateFile{server, "data/glasslog/__cluster_metadata-0/00000000000000000000.log", 2});
+        bare.world.restart(server);
+        bare.world.run_for(Duration::seconds(1));
+        checks.conclude();
+        return has_objected;
+    };
+
+    EXPECT_TRUE(objects(true));
+    EXPECT_FALSE(objects(false));
 }
 
 class MajoritiesTest : public testing::Test {
