@@ -11,6 +11,7 @@
 #include "cli/node/doctor/checks.hpp"
 #include "cli/node/doctor/reach.hpp"
 #include "cli/node/verify/check_directory.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_clock.hpp"
@@ -63,7 +64,8 @@ void examine_disk(const broker::Config& config, Diagnoses& out) {
     }
 }
 
-// This reads no batch, so it takes little time even for a large directory.
+// This reads only the batches of the metadata log, so it takes little time even for a large
+// directory.
 void examine_files(const std::string& directory, Diagnoses& out) {
     VerifyReport report;
     const VerifyProgress silent = [](const std::string&, const VerifyReport&) {};
@@ -88,7 +90,8 @@ void examine_files(const std::string& directory, Diagnoses& out) {
 void examine_clock(const broker::Config& config, Diagnoses& out) {
     ClockFacts facts{.is_synchronized = os::is_clock_synchronized(), .now = os::OsClock().wall()};
     // The time of the data directory itself is useless, because examine_disk() changes it.
-    const auto written = os::modification_time(config.log_directory + "/__cluster_metadata-0");
+    const auto written =
+        os::modification_time(fmt::format("{}/{}", config.log_directory, metadata_partition_name));
     if (written) facts.last_write = *written;
     diagnose_clock(facts, out);
 }

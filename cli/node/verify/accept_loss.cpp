@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <grp.h>
 #include <map>
 #include <set>
 #include <sys/stat.h>
@@ -44,6 +45,10 @@ Expected<log::AbortedTransactions, IoError> aborted_in(const LogFolder& log,
     const bool is_intact =
         entries && (!plan.claim || plan.claim->txn_index == storage::sum_of(file.view()));
     return is_intact ? *entries : log::AbortedTransactions();
+}
+
+auto copies_within(const LossPlan& plan, Offset from, Offset end) {
+    return std::pair(plan.copies.lower_bound(from), plan.copies.lower_bound(std::max(from, end)));
 }
 
 // Makes the new content of the segments of a log, which must be passed in order.
@@ -86,12 +91,21 @@ private:
         return plan_.log.seal->seal.epochs.epoch_at(offset).value_or(epoch_);
     }
 
-    // A lost abort marker is made again from the .txnindex. Otherwise the next commit of its
-    // producer would make the aborted records visible.
     void fill(const SegmentFlaw& flaw) {
         if (flaw.is_of_header) return;
-        const Offset end = std::min(flaw.end, plan_.cut.value_or(flaw.end));
         Offset from = flaw.from;
+        for (auto [copy, last] = copies_within(plan_, flaw.from, flaw.end); copy != last; ++copy) {
+            if (from < copy->first) give_up(from, copy->first);
+            add(copy->second.bytes.view(), copy->first, epoch_at(copy->first));
+            from = copy->second.end;
+        }
+        if (from == flaw.from || from < flaw.end)
+            give_up(from, std::min(flaw.end, plan_.cut.value_or(flaw.end)));
+    }
+
+    // A lost abort marker is made again from the .txnindex. Otherwise the next commit of its
+    // producer would make the aborted records visible.
+    void give_up(Offset from, Offset end) {
         for (const log::AbortedTransaction& one : aborted_) {
             const auto open = open_.find(one.producer_id);
             if (open == open_.end() || one.last_offset < from || one.last_offset >= end) continue;
@@ -159,10 +173,25 @@ Expected<Offset, IoError> plan_snapshots(LossPlan& plan) {
                       "mean nothing without it; restore the folder from a backup");
 }
 
+// Divides a damaged range into the offsets that were copied, and those that are lost.
+void plan_range(LossPlan& plan, const VerifyFinding& flaw) {
+    VerifyFinding rest = flaw;
+    for (auto [copy, last] = copies_within(plan, flaw.from, flaw.end); copy != last; ++copy) {
+        const auto& [base, batch] = *copy;
+        if (rest.from < base) plan.lost.emplace_back(rest).end = base;
+        const std::string reason = "copied from " + batch.source;
+        if (plan.mended.empty() || plan.mended.back().end != base ||
+            plan.mended.back().reason != reason)
+            plan.mended.push_back({flaw.kind, flaw.subject, reason, base});
+        plan.mended.back().end = rest.from = batch.end;
+    }
+    if (rest.from == flaw.from || rest.from < flaw.end) plan.lost.push_back(rest);
+}
+
 void plan_flaw(LossPlan& plan, const VerifyFinding& flaw, bool is_of_header, Offset snapshot_end) {
     if (plan.cut) return;
     if (is_of_header) return plan.mended.push_back(flaw);
-    plan.lost.push_back(flaw);
+    plan_range(plan, flaw);
     if (!plan.log.is_metadata_log() || std::max(flaw.end, flaw.from + 1) <= snapshot_end) return;
     plan.cut = std::max(flaw.from, snapshot_end);
     plan.lost.back().end = no_offset;
@@ -237,13 +266,18 @@ Expected<void, IoError> seal_again(const LossPlan& plan) {
 
 }  // namespace
 
-Expected<LossPlan, IoError> plan_loss(const std::string& folder) {
-    // The node could not open the files that another user, such as root, would create.
+Expected<void, IoError> become_owner_of(const std::string& folder) {
     struct stat status{};
-    if (::stat(folder.c_str(), &status) == 0 && status.st_uid != ::geteuid())
-        return loss_error(folder, "it belongs to another user; run this command as that user");
+    if (::stat(folder.c_str(), &status) != 0 || status.st_uid == ::geteuid()) return {};
+    if (::setgroups(0, nullptr) == 0 && ::setgid(status.st_gid) == 0 &&
+        ::setuid(status.st_uid) == 0)
+        return {};
+    return loss_error(folder, "it belongs to another user; run this command with sudo");
+}
+
+Expected<LossPlan, IoError> plan_loss(const std::string& folder, CopiedBatches copies) {
     const LogContext context = context_of_log(folder);
-    LossPlan plan{TRY(read_log_folder(folder, context)), context.log_start};
+    LossPlan plan{TRY(read_log_folder(folder, context)), context.log_start, std::move(copies)};
     if (plan.log.is_changing())
         return loss_error(
             folder,

@@ -254,9 +254,12 @@ Expected<void, InputError> check_path(const std::string& path,
     for (const std::string& name : names) {
         const std::string folder = fmt::format("{}/{}", directory, name);
         progress(folder, report);
+        // The metadata log is small, and its damage can keep the node from starting.
+        const VerifyDepth own_depth =
+            name == metadata_partition_name ? VerifyDepth::batches : depth;
         add_report(report, lasting_findings([&] {
                        return os::path_exists(folder)
-                                  ? check_log(folder, top.context_of(name, depth))
+                                  ? check_log(folder, top.context_of(name, own_depth))
                                   : VerifyReport();
                    }));
     }

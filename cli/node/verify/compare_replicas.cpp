@@ -1,9 +1,7 @@
 #include "cli/node/verify/compare_replicas.hpp"
 
-#include "core/client/admin/admin.hpp"
+#include "cli/node/verify/replica_reader.hpp"
 #include "core/protocol/batch/record_batch.hpp"
-#include "core/protocol/messages/partitions/fetch.hpp"
-#include "core/protocol/messages/partitions/list_offsets.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -53,23 +51,21 @@ bool do_batches_agree(const BatchDigest* a, const BatchDigest* b, bool is_compac
 class ReplicaComparison {
 public:
     ReplicaComparison(SessionConfig config, const VerifyProgress& progress)
-        : session_(std::move(config)),
-          admin_(session_.runtime(), session_.config()),
-          progress_(progress) {}
+        : reader_(std::move(config)), progress_(progress) {}
 
     Expected<VerifyReport, ClientError> run(const std::vector<std::string>& names) {
         std::vector<client::TopicView> topics;
         if (names.empty()) {
-            topics = TRY(session_.wait<std::vector<client::TopicView>>(
-                [&](auto done) { admin_.list_topics(std::move(done)); }));
+            topics = TRY(reader_.session().wait<std::vector<client::TopicView>>(
+                [&](auto done) { reader_.admin().list_topics(std::move(done)); }));
         }
-        for (const std::string& name : names) {
-            topics.push_back(TRY(session_.wait<client::TopicView>(
-                [&](auto done) { admin_.describe_topic(name, std::move(done)); })));
-        }
+        for (const std::string& name : names)
+            topics.push_back(TRY(reader_.describe(name)));
         for (const client::TopicView& topic : topics) {
-            const auto entries = TRY(session_.wait<std::vector<client::ConfigEntry>>(
-                [&](auto done) { admin_.describe_configs({topic.name}, std::move(done)); }));
+            const auto entries =
+                TRY(reader_.session().wait<std::vector<client::ConfigEntry>>([&](auto done) {
+                    reader_.admin().describe_configs({topic.name}, std::move(done));
+                }));
             is_compacted_ = std::ranges::any_of(entries, [](const client::ConfigEntry& entry) {
                 return entry.name == "cleanup.policy" &&
                        entry.value.value_or("").find("compact") != std::string::npos;
@@ -83,56 +79,10 @@ public:
     }
 
 private:
-    template <typename Response, typename Request>
-    Expected<Response, ClientError> ask(NodeId node, Request request, rpc::SendOptions options) {
-        if (admin_.cluster().view().find_broker(node) == nullptr)
-            return Unexpected{
-                client::refused(WireError::broker_not_available, "it is not running")};
-        options.timeout = session_.config().request_timeout;
-        return session_.wait<Response>([&](auto done) {
-            admin_.cluster().send<Response>(
-                node,
-                std::move(request),
-                options,
-                [done](Expected<rpc::Answered<Response>, rpc::RpcError> answer) {
-                    if (!answer) return done(Unexpected{client::from_rpc(answer.error())});
-                    done(std::move(answer->response));
-                });
-        });
-    }
-
-    Expected<Offset, ClientError> local_start(NodeId node) {
-        protocol::ListOffsetsRequest request;
-        request.replica_id = debugging_replica;
-        request.topics.push_back({partition_.topic,
-                                  {{.partition_index = partition_.partition,
-                                    .timestamp = protocol::earliest_local_timestamp}}});
-        const auto response = TRY(ask<protocol::ListOffsetsResponse>(node, request, {}));
-        if (response.topics.empty() || response.topics[0].partitions.empty())
-            return Unexpected{ClientError{client::Cause::corrupt, {}, "the response is empty"}};
-        const auto& answer = response.topics[0].partitions[0];
-        if (answer.error_code == WireError::none) return answer.offset;
-        return Unexpected{client::refused(answer.error_code, "ListOffsets")};
-    }
-
     Expected<ReplicaWindow, ClientError> fetch(NodeId node, Offset from) {
-        protocol::FetchRequest request;
-        request.replica_id = debugging_replica;
-        request.topics.push_back({partition_.topic,
-                                  {},
-                                  {{.partition = partition_.partition,
-                                    .fetch_offset = from,
-                                    .partition_max_bytes = 1 << 20}}});
-        const auto response = TRY(
-            ask<protocol::FetchResponse>(node, request, {.version_max = protocol::Version(12)}));
-        if (response.responses.empty() || response.responses[0].partitions.empty())
-            return Unexpected{client::refused(response.error_code, "the response is empty")};
-        const auto& answer = response.responses[0].partitions[0];
-        if (answer.error_code != WireError::none)
-            return Unexpected{client::refused(answer.error_code, "Fetch")};
-        ReplicaWindow window{{}, answer.high_watermark};
-        const Bytes records = answer.records ? answer.records->flatten() : Bytes();
-        ByteView rest = records.view();
+        const ReplicaBatches fetched = TRY(reader_.fetch(node, partition_, from));
+        ReplicaWindow window{{}, fetched.high_watermark};
+        ByteView rest = fetched.records.view();
         while (const auto batch = protocol::BatchView::read(rest)) {
             // A flipped bit in an offset must neither overflow nor keep the comparison in place.
             const Offset base = std::clamp(batch->base_offset(), Offset(0), Offset(INT64_MAX / 2));
@@ -153,7 +103,7 @@ private:
         ++report_.log_count;
         Offset from{0};
         std::erase_if(replicas, [&](NodeId node) {
-            const auto start = local_start(node);
+            const auto start = reader_.local_start(node, partition_);
             if (start) from = std::max(from, *start);
             if (!start) give_up(node, no_offset, start.error());
             return !start;
@@ -201,7 +151,7 @@ private:
             auto window = fetch(node, from);
             if (window) windows[node] = std::move(*window);
             if (window) return false;
-            if (const auto start = local_start(node); start && *start > from) {
+            if (const auto start = reader_.local_start(node, partition_); start && *start > from) {
                 from = *start;
                 return false;
             }
@@ -236,7 +186,13 @@ private:
         }
     }
 
-    // Blames a replica unless more than half of them agree with it.
+    // Only --accept-loss leaves an empty batch in a topic that is not compacted.
+    bool is_given_up(const BatchDigest* batch) const {
+        return !is_compacted_ && batch != nullptr && batch->record_count == 0;
+    }
+
+    // Blames a replica unless more than half of them agree with it. Those that have given the
+    // records up have no vote, because the operator would otherwise drop the last copy.
     std::string difference_of(NodeId node, const ReplicaWindows& windows, Offset base) const {
         const BatchDigest* const own = batch_at(windows.at(node), base);
         if (own != nullptr && !own->is_intact) return "wrong checksum";
@@ -245,18 +201,21 @@ private:
         for (const auto& [other, window] : windows) {
             const BatchDigest* const theirs = batch_at(window, base);
             if (theirs == nullptr ? is_compacted_ : !theirs->is_intact) continue;
+            if (is_given_up(theirs)) continue;
             ++voter_count;
             if (!do_batches_agree(own, theirs, is_compacted_)) others.push_back(other);
         }
         if (others.empty() || 2 * others.size() < voter_count) return {};
-        return fmt::format("{} node {}",
-                           own == nullptr ? "missing, unlike on" : "different from",
-                           fmt::join(others, " and "));
+        const char* const how = own == nullptr     ? "missing, unlike on"
+                                : is_given_up(own) ? "given up, unlike on"
+                                                   : "different from";
+        return fmt::format("{} node {}", how, fmt::join(others, " and "));
     }
 
     // Adjacent batches with the same fault are one finding.
     void add_difference(NodeId node, Offset base, Offset end, std::string reason) {
         constexpr std::size_t finding_count_max = 10'000;
+        report_.do_replicas_differ = true;
         std::vector<VerifyFinding>& all = report_.findings;
         const auto last =
             std::ranges::find(all.rbegin(), all.rend(), node, &VerifyFinding::replica);
@@ -270,8 +229,7 @@ private:
         }
     }
 
-    Session session_;
-    client::Admin admin_;
+    ReplicaReader reader_;
     const VerifyProgress& progress_;
     client::TopicPartition partition_;
     bool is_compacted_ = false;

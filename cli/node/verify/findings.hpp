@@ -35,6 +35,7 @@ struct VerifyReport {
     std::uint64_t log_count = 0;
     std::uint64_t batch_count = 0;
     std::uint64_t bytes = 0;
+    bool do_replicas_differ = false;  // no node can notice this, so none repairs it
 };
 
 // Gets the name of the log that is being read, and the totals so far.

@@ -1,6 +1,7 @@
 #include "cli/node/verify/log_survey.hpp"
 
 #include "cli/node/verify/read_directory.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 
@@ -171,7 +172,7 @@ std::string LogFolder::file_of(Offset base, storage::SegmentFile kind) const {
 }
 
 bool LogFolder::is_metadata_log() const {
-    return os::absolute_path(path).ends_with("/__cluster_metadata-0");
+    return os::absolute_path(path).ends_with(fmt::format("/{}", metadata_partition_name));
 }
 
 bool LogFolder::is_changing() const {

@@ -17,7 +17,7 @@
 namespace glasslog::cli {
 
 enum class VerifyDepth : std::uint8_t {
-    seals,    // reads small files, and compares the sizes of the others with the seals
+    seals,    // reads small files and the metadata log, and compares the sizes of the others
     batches,  // reads everything
 };
 

@@ -7,6 +7,7 @@
 #include "cli/node/verify/accept_loss.hpp"
 #include "cli/node/verify/check_directory.hpp"
 #include "cli/node/verify/compare_replicas.hpp"
+#include "cli/node/verify/salvage.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/storage/atomic_file.hpp"
 
@@ -26,6 +27,7 @@ struct VerifyFlags {
     std::vector<std::string> subjects;
     ClientFlags client{.bootstrap = ""};
     bool accepts_loss = false;
+    bool is_forced = false;
     bool is_confirmed = false;
     bool is_json = false;
 };
@@ -35,9 +37,11 @@ constexpr const char* verify_examples =
     "  glasslog verify /var/lib/glasslog\n"
     "  glasslog verify /var/lib/glasslog/orders-0 --json\n"
     "  glasslog verify -b 127.0.0.1:9092 orders\n"
-    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0\n"
+    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0 -b kafka2:9092\n"
+    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0 /tmp/kafka2/orders-0 --force\n"
     "A directory is only read, and its node may be running. With -b, the replicas of\n"
-    "the topics (default: all) are compared below their high watermarks.\n"
+    "the topics (default: all) are compared below their high watermarks. A node\n"
+    "serves its newest records from memory, so only its directory shows their damage.\n"
     "Exit codes: 0 no damage (a torn tail is not damage), 1 damage, or something\n"
     "could not be read, 2 invalid input.";
 
@@ -99,9 +103,16 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
         fmt::print(
             "A node repairs small files by itself, and records from other replicas. If no "
             "replica\nhas them, restore a backup, or see --accept-loss.\n");
+    } else if (report.do_replicas_differ) {
+        fmt::print(
+            "A replica that differs is not repaired by itself. Stop its node, move the folder of "
+            "the\npartition out of the log directory, and start the node, which copies the leader. "
+            "If several\nreplicas of a partition are listed, each may have records that the others "
+            "lack.\n");
     } else if (damaged > 0) {
         fmt::print(
-            "A node repairs what it cannot read. Run this again, and see the log of that node.\n");
+            "A node repairs what it cannot read. If this lasts, see \"When a file is damaged\" in\n"
+            "docs/how-to/manage-disks.md.\n");
     }
     return code;
 }
@@ -125,10 +136,6 @@ void explain_loss(const LossPlan& plan, std::FILE* out) {
                    "--help.\n",
                    fmt::join(plan.doubtful_producers, ", "));
     }
-    fmt::print(out,
-               "Do this only if no other replica has the records; a node repairs itself from one. "
-               "If there\nare other replicas, this one must have the newest records, because they "
-               "will copy it. See\n\"When a file is damaged\" in docs/how-to/manage-disks.md.\n");
 }
 
 bool has_confirmed_loss(std::FILE* out) {
@@ -146,19 +153,65 @@ ExitCode fail_verify(const std::string& text) {
     return ExitCode::failed;
 }
 
+// The first folder is the damaged one, and the others are copies from other replicas.
+Expected<LossPlan, IoError> plan_with_copies(const std::vector<std::string>& folders) {
+    const std::string own = os::absolute_path(folders.front());
+    LossPlan plan = TRY(plan_loss(own));
+    for (std::size_t i = 1; i < folders.size() && !plan.log.is_metadata_log(); ++i) {
+        plan.copies.merge(TRY(salvage_from_folder(os::absolute_path(folders[i]), plan)));
+        plan = TRY(plan_loss(own, std::move(plan.copies)));
+    }
+    return plan;
+}
+
+// Completes the plan with what the other replicas have. Only --force gives up records for which one
+// of them could not be asked.
+Expected<LossPlan, ExitCode> ask_replicas(LossPlan plan,
+                                          SessionConfig config,
+                                          const VerifyFlags& flags) {
+    if (plan.lost.empty() || plan.log.is_metadata_log()) return plan;
+    if (flags.client.bootstrap.empty()) {
+        if (flags.is_forced) return plan;
+        return Unexpected{fail_verify(
+            "other replicas may have the damaged records, so nothing was changed; name a running "
+            "broker with -b, or pass --force if this is the only replica")};
+    }
+    auto salvage = salvage_from_replicas(std::move(config), plan);
+    if (!salvage) return Unexpected{fail("verify", salvage.error(), flags.client)};
+    for (const VerifyFinding& doubt : salvage->doubts)
+        fmt::print(stderr, "not copied  {}\n", finding_text(doubt));
+    if (!salvage->doubts.empty() && !flags.is_forced) {
+        return Unexpected{fail_verify(
+            "these replicas may have the records, so nothing was changed\n"
+            "  start their nodes; or copy their folders here, for the node's user, and name the "
+            "copies after this folder\n"
+            "  pass --force if they are gone for good, or if their copies lack these offsets too")};
+    }
+    salvage->batches.merge(plan.copies);
+    auto completed = plan_loss(plan.log.path, std::move(salvage->batches));
+    if (!completed) return Unexpected{fail_verify(completed.error().text())};
+    return std::move(*completed);
+}
+
 ExitCode run_accept_loss(const VerifyFlags& flags) {
-    if (flags.subjects.size() != 1 || !flags.client.bootstrap.empty() ||
-        !is_log_folder(flags.subjects.front()))
+    if (flags.subjects.empty() || !is_log_folder(flags.subjects.front()))
         return complain("verify",
                         "--accept-loss needs the folder of one partition, such as DIR/orders-0");
     const std::string folder = os::absolute_path(flags.subjects.front());
+    // The certificates of the operator are read first, because the node's user may not read them.
+    auto config = flags.client.bootstrap.empty() ? SessionConfig() : cluster_config(flags.client);
+    if (!config) return complain("verify", config.error());
+    if (const auto owned = become_owner_of(folder); !owned)
+        return fail_verify(owned.error().text());
     const auto lock = os::lock_file(storage::parent_of(folder) + "/.lock");
     if (!lock && lock.error().code == IoCode::exists)
         return fail_verify(
             fmt::format("a node uses {}; stop it first", storage::parent_of(folder)));
     if (!lock) return fail_verify(lock.error().text());
-    const auto plan = plan_loss(folder);
-    if (!plan) return fail_verify(plan.error().text());
+    auto own = plan_with_copies(flags.subjects);
+    if (!own) return fail_verify(own.error().text());
+    const auto plan = ask_replicas(std::move(*own), std::move(*config), flags);
+    if (!plan) return plan.error();
     std::FILE* const out = flags.is_json ? stderr : stdout;
     std::vector<std::string> aside;
     if (plan->is_empty()) {
@@ -172,7 +225,9 @@ ExitCode run_accept_loss(const VerifyFlags& flags) {
         aside = std::move(*done);
         for (const std::string& path : aside)
             fmt::print(out, "set aside: {}\n", path);
-        fmt::print(out, "The node can be started.\n");
+        fmt::print(
+            out,
+            "Start the node. If it has peers, check them with glasslog status and verify -b.\n");
     }
     if (!flags.is_json) return ExitCode::done;
     fmt::print("{}\n",
@@ -214,11 +269,17 @@ void add_verify_command(CLI::App& app, Action& action) {
                         flags->subjects,
                         "Data directories or folders of partitions; with -b, topics");
     add_client_flags(*command, flags->client);
-    command->add_flag(
+    auto* const accept = command->add_flag(
         "--accept-loss",
         flags->accepts_loss,
-        "Give up the damaged records of one partition that has no intact replica; its "
-        "node must be stopped");
+        "Give up the damaged records of one partition that no other replica can supply; its node "
+        "must be stopped, and -b must name another. Further folders are copies from other "
+        "replicas");
+    command
+        ->add_flag("--force",
+                   flags->is_forced,
+                   "With --accept-loss: go on without -b, or without a replica that cannot answer")
+        ->needs(accept);
     command->add_flag("--yes", flags->is_confirmed, "Do not ask before --accept-loss");
     command->add_flag("--json", flags->is_json, "Print a JSON object");
     command->footer(verify_examples);

@@ -146,13 +146,12 @@ void Repairs::warn(const Replica& replica, const storage::Damage& damage) {
                trace::LogLevel::error,
                "replication",
                fmt::format("no other replica of {} can supply offset {}, so {}; start the other "
-                           "replicas, or stop this broker and restore {} from a backup, or give "
-                           "up the records with: glasslog verify --accept-loss {}",
+                           "replicas, or see \"When a file is damaged\" in "
+                           "docs/how-to/manage-disks.md about {}",
                            storage::partition_directory_name(replica.name()),
                            damage.offset,
                            replica.log().is_incomplete() ? "this replica serves nothing"
                                                          : "reads of it fail",
-                           damage.path,
                            replica.log().directory()));
 }
 

@@ -35,7 +35,7 @@ def test_the_only_replica_does_not_start_empty_without_its_files(cluster, glassl
         assert produce(nodes, "orders", milliseconds=1200, code=None).returncode != 0
         node.stop()
 
-    glasslog("verify", "--accept-loss", folder, "--yes")
+    glasslog("verify", "--accept-loss", folder, "--force", "--yes")
     node.start()
     offset = json.loads(nodes.run("produce", "orders", "--json", input="next\n").stdout)["offset"]
     assert offset == COUNT or not is_clean

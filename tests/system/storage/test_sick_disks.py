@@ -212,7 +212,7 @@ def test_a_replica_without_room_for_a_repair_hands_over_and_waits_for_it(cluster
     foreign.unlink()
     nodes.wait_until_in_sync("big")
     assert segment.read_bytes() == intact
-    assert "cannot repair" in one.log() and "--accept-loss" not in one.log()
+    assert "cannot repair" in one.log() and "no other replica" not in one.log()
 
 
 def test_a_zookeeper_server_counts_damage_and_waits_for_room(cluster, disks):

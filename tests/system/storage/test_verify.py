@@ -1,6 +1,10 @@
 """`glasslog verify` on the directories and clusters of real nodes."""
 import json
+import os
+import shutil
 import subprocess
+import tempfile
+from pathlib import Path
 
 import pytest
 from confluent_kafka import Producer, TopicPartition
@@ -118,10 +122,11 @@ def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
     stopped.start().logged("is damaged")
     assert "stop it first" in glasslog("verify", "--accept-loss", folder, code=1).stderr
     stopped.stop()
-    assert "offset 3: bad batch" in glasslog("verify", "--accept-loss", folder, input="no\n", code=1).stdout
+    assert "other replicas may have" in glasslog("verify", "--accept-loss", folder, "--yes", code=1).stderr
+    assert "offset 3: bad batch" in glasslog("verify", "--accept-loss", folder, "--force", input="no\n", code=1).stdout
     assert segment.read_bytes() == damaged
 
-    done = json.loads(glasslog("verify", "--accept-loss", folder, "--json", input="yes\n").stdout)
+    done = json.loads(glasslog("verify", "--accept-loss", folder, "--force", "--json", input="yes\n").stdout)
 
     assert [(one["first_offset"], one["last_offset"]) for one in done["lost"]] == [(3, 3), (29, 29)]
     assert [one["first_offset"] for one in done["kept"]] == [6, 9]
@@ -132,6 +137,109 @@ def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
     assert numbers(stopped) == [number for number in range(COUNT + 1) if number not in (3, 29)]
     assert "is damaged" not in stopped.log()
     assert max(batch.base for batch in batches.each(folder)) == COUNT, "an offset was used twice"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can act for another user")
+def test_root_leaves_files_that_the_user_of_the_node_can_open(stopped, glasslog):
+    nobody = 65534
+    folder = stopped.data / "orders-0"
+    flip(folder / f"{FIRST}.log", 100)
+    with tempfile.TemporaryDirectory(dir="/tmp") as place:
+        data = shutil.copytree(stopped.data, Path(place) / "data")
+        subprocess.run(["chown", "-R", f"{nobody}:{nobody}", place], check=True)
+
+        glasslog("verify", "--accept-loss", data / "orders-0", "--force", "--yes")
+
+        assert {path.stat().st_uid for path in data.rglob("*")} == {nobody}
+        glasslog("verify", data)
+
+
+def damaged_cluster(cluster, offsets_by_node):
+    """Three replicas with one record in each batch, of which the given ones are damaged."""
+    nodes = cluster(3)
+    fill(nodes, "--replica-assignment", "1:2:3", "--config", "min.insync.replicas=2")
+    eventually(lambda: f"{3 * COUNT} batches" in nodes.run("verify", "orders").stdout, "a replica is behind")
+    for node in nodes.nodes:  # A node serves the records that it has written from memory.
+        node.stop().start()
+        nodes.wait_until_in_sync("orders")
+    for number, offsets in offsets_by_node.items():
+        folder = nodes.node(number).data / "orders-0"
+        for position in [position_of(folder, offset) + 100 for offset in offsets]:
+            flip(folder / f"{FIRST}.log", position)
+    return nodes
+
+
+def accept_loss(glasslog, node, *flags, code=0):
+    return glasslog("verify", "--accept-loss", node.data / "orders-0", "--yes", "--json", *flags, code=code)
+
+
+def ranges(done, kind):
+    return [(one["first_offset"], one["last_offset"]) for one in json.loads(done.stdout)[kind]]
+
+
+@pytest.mark.parametrize("first", [1, 3])
+def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster, glasslog, first):
+    """Follows "When a file is damaged" in docs/how-to/manage-disks.md."""
+    damage = {1: [3, 4, 7], 2: [3, 10], 3: [2, 3, 13]}
+    nodes = damaged_cluster(cluster, damage)
+    nodes.run("verify", "orders", code=1)
+    status = eventually(lambda: "every replica of orders-0" in (text := nodes.run("status", code=None).stdout) and text,
+                        "status does not say that all replicas are damaged")
+    assert "start the other replicas" not in status
+    node = nodes.node(first).stop()
+
+    done = accept_loss(glasslog, node, "-b", nodes.node(2).address)
+    node.start()
+
+    assert ranges(done, "lost") == [(3, 3)]
+    assert ranges(done, "kept")[-1] == (damage[first][-1],) * 2
+    eventually(lambda: nodes.run("status", code=None).returncode == 0, "the others are not repaired", 60)
+    eventually(lambda: nodes.run("verify", "orders", code=None).returncode == 0, "the replicas differ", 30)
+    nodes.run("produce", "orders", input=f"{COUNT}\n")
+    assert numbers(nodes) == [number for number in range(COUNT + 1) if number != 3]
+    for number in damage:
+        glasslog("verify", nodes.node(number).data / "orders-0")
+
+
+def test_records_that_another_replica_has_are_not_given_up(cluster, glasslog):
+    nodes = damaged_cluster(cluster, {1: [3, 7], 3: [3]})
+    node, intact = nodes.node(1).stop(), nodes.node(2).stop()
+    before = contents(node.data / "orders-0")
+
+    refused = accept_loss(glasslog, node, "-b", nodes.node(3).address, code=1)
+    assert "orders-0 on node 2: offset 3" in refused.stderr and "offset 7" not in refused.stderr
+    assert contents(node.data / "orders-0") == before
+    done = accept_loss(glasslog, node, "-b", intact.start().address)
+
+    assert ranges(done, "lost") == []
+    assert [batch.data for batch in batches.each(node.data / "orders-0")] == [
+        batch.data for batch in batches.each(intact.data / "orders-0")]
+
+
+def test_a_copy_of_another_folder_supplies_the_records_behind_its_own_damage(stopped, glasslog, tmp_path):
+    folder = stopped.data / "orders-0"
+    copy = shutil.copytree(folder, tmp_path / "orders-0")
+    for place, offsets in ((folder, (3, 7)), (copy, (3, 5))):
+        for position in [position_of(place, offset) + 100 for offset in offsets]:
+            flip(place / f"{FIRST}.log", position)
+
+    done = accept_loss(glasslog, stopped, copy, "--force")
+
+    assert (ranges(done, "lost"), ranges(done, "kept")) == ([(3, 3)], [(7, 7)])
+    assert numbers(stopped.start()) == [number for number in range(COUNT) if number != 3]
+
+
+def test_replicas_that_have_given_up_records_do_not_outvote_the_one_that_has_them(cluster, glasslog):
+    nodes = damaged_cluster(cluster, {2: [3], 3: [3]})
+    for number in (2, 3):
+        accept_loss(glasslog, nodes.node(number).stop(), "--force")
+        nodes.node(number).start()
+    nodes.wait_until_in_sync("orders")
+
+    said = nodes.run("verify", "orders", code=1).stdout
+
+    assert all(f"on node {number}: offset 3: given up, unlike on node 1" in said for number in (2, 3))
+    assert "on node 1:" not in said and "move the folder" in said
 
 
 def test_a_lost_abort_marker_is_made_again(cluster, glasslog):
@@ -148,7 +256,7 @@ def test_a_lost_abort_marker_is_made_again(cluster, glasslog):
     folder = node.stop().data / "orders-0"
     flip(folder / f"{FIRST}.log", position_of(folder, 1) + 30)
 
-    glasslog("verify", "--accept-loss", folder, "--yes")
+    glasslog("verify", "--accept-loss", folder, "--force", "--yes")
 
     assert numbers(node.start(), "--isolation-level", "read_committed") == [2]
 
@@ -158,6 +266,8 @@ def test_a_lone_node_starts_without_the_metadata_that_was_given_up(stopped, glas
     folder = stopped.stop().data / batches.METADATA
     creation = next(batch for batch in batches.each(folder) if b"later" in batch.data)
     flip(folder / f"{FIRST}.log", position_of(folder, creation.base) + 70)
+    doctor = glasslog("doctor", "--data", stopped.data, "--listen", "127.0.0.1:0", code=None)
+    assert f"offset {creation.base}" in doctor.stdout or f"offsets {creation.base} " in doctor.stdout
     stopped.launch().logged(f"glasslog verify --accept-loss {folder}")
     assert stopped.process.wait(60) == 1
 
@@ -202,7 +312,7 @@ def test_the_replica_that_differs_is_named_with_its_offsets(cluster):
 def test_a_visit_of_kafka_is_no_damage(stopped, glasslog):
     folder = stopped.data / "orders-0"
     flip(folder / f"{FIRST}.log", position_of(folder, 13) + 100)
-    glasslog("verify", "--accept-loss", folder, "--yes")
+    glasslog("verify", "--accept-loss", folder, "--force", "--yes")
     assert list(folder.glob("*.aside")) and list(stopped.data.glob("*.checked"))
     kafka = Kafka(stopped)
     try:

@@ -181,5 +181,5 @@ def lose_metadata(node):
     node.start().logged("no other replica of __remote_log_metadata")
     node.stop()
     for folder in node.data.glob("__remote_log_metadata-*"):
-        Command(node.binary)("verify", "--accept-loss", "--yes", folder)
+        Command(node.binary)("verify", "--accept-loss", "--force", "--yes", folder)
     node.start()

@@ -54,7 +54,7 @@ def lose_record(node, glasslog, offset):
         end += 12 + int.from_bytes(content[end + 8:end + 12], "big")
     content[end - 2] ^= 1
     path.write_bytes(content)
-    glasslog("verify", "--accept-loss", "--yes", path.parent)
+    glasslog("verify", "--accept-loss", "--force", "--yes", path.parent)
     node.start()
 
 
