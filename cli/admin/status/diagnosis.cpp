@@ -114,6 +114,49 @@ constexpr TroubleText trouble_texts[]{
      "ACLs have denied {0} in the last five minutes",
      "the broker's log names the user and the missing right"}};
 
+// The partitions that need an operator, by their names.
+struct Outages {
+    Names beyond_repair;                 // every replica is damaged
+    std::map<NodeId, Names> leaderless;  // by each missing broker that has a replica
+};
+
+Outages find_outages(const Inspection& now) {
+    std::set<std::pair<std::string, NodeId>> damaged;
+    for (const auto& [id, broker] : now.brokers) {
+        for (const protocol::Trouble& one : broker.status.troubles) {
+            if (one.kind == TroubleKind::damaged_replica) damaged.emplace(one.subject, id);
+        }
+    }
+    Outages outages;
+    const std::set<NodeId> missing = now.missing_brokers();
+    for (const client::TopicView& topic : now.topics) {
+        for (const auto& [index, partition] : topic.partitions) {
+            const std::string name = client::TopicPartition{topic.name, index}.text();
+            const auto is_damaged = [&](NodeId id) { return damaged.contains({name, id}); };
+            if (std::ranges::all_of(partition.replicas, is_damaged))
+                outages.beyond_repair.insert(name);
+            if (partition.leader != no_node) continue;
+            for (const NodeId id : partition.replicas)
+                outages.leaderless[id].insert(name);
+        }
+    }
+    std::erase_if(outages.leaderless,
+                  [&](const auto& one) { return !missing.contains(one.first); });
+    return outages;
+}
+
+// A broker that may have the only copy of some records must not be given up lightly.
+std::string advice_for_broker(NodeId id, const Outages& outages) {
+    const auto waiting = outages.leaderless.find(id);
+    if (waiting != outages.leaderless.end())
+        return "read its log, and start it; it may have the only copy of " +
+               some_of(waiting->second);
+    return fmt::format(
+        "read its log, and start it; if it is gone for good, run glasslog "
+        "decommission {}",
+        id);
+}
+
 // A voter is a node id with a directory id (KIP-853), so a node with a new disk only observes.
 StatusFinding diagnose_lagging_voter(const client::QuorumView& quorum, NodeId id) {
     const client::QuorumReplica* const observer = quorum.find_observer(id);
@@ -131,7 +174,7 @@ StatusFinding diagnose_lagging_voter(const client::QuorumView& quorum, NodeId id
             "read its log, and see glasslog quorum describe"};
 }
 
-void diagnose_nodes(const Inspection& now, StatusFindings& found) {
+void diagnose_nodes(const Inspection& now, const Outages& outages, StatusFindings& found) {
     if (now.controller_error)
         found.push_back(
             {true,
@@ -153,9 +196,7 @@ void diagnose_nodes(const Inspection& now, StatusFindings& found) {
                 {true,
                  "NodeDown",
                  fmt::format("broker {} is down, hangs, or cannot reach the controller", id),
-                 fmt::format("read its log, and start it; if it is gone for good, run glasslog "
-                             "decommission {}",
-                             id)});
+                 advice_for_broker(id, outages)});
         }
     }
     for (const NodeId id : now.lagging_voters()) {
@@ -210,14 +251,31 @@ void diagnose_directories(const client::operations::InspectedBroker& broker,
              fmt::format("finish with glasslog decommission {}, or add --cancel to keep it", id)});
 }
 
-void diagnose_trouble(const Inspection& now, const TroubleText& kind, StatusFindings& found) {
+void diagnose_observers(const Inspection& now,
+                        const std::set<NodeId>& observers,
+                        StatusFindings& found) {
+    for (const NodeId id : observers) {
+        found.push_back({false,
+                         "",
+                         fmt::format("controller {} only observes, so the quorum has {}",
+                                     id,
+                                     counted(now.quorum->voters.size(), "voter")),
+                         "to let it vote, run glasslog quorum add --config FILE on its machine"});
+    }
+}
+
+void diagnose_trouble(const Inspection& now,
+                      const Outages& outages,
+                      const TroubleText& kind,
+                      StatusFindings& found) {
     Names brokers;
     Names subjects;
     std::int64_t sum = 0;
     std::int64_t largest = 0;
     for (const auto& [id, broker] : now.brokers) {
         for (const protocol::Trouble& trouble : broker.status.troubles) {
-            if (trouble.kind != kind.kind) continue;
+            if (trouble.kind != kind.kind || outages.beyond_repair.contains(trouble.subject))
+                continue;
             brokers.insert(fmt::format("{}", id));
             subjects.insert(trouble.subject);
             sum += trouble.amount;
@@ -234,13 +292,14 @@ void diagnose_trouble(const Inspection& now, const TroubleText& kind, StatusFind
          kind.next_step});
 }
 
-void diagnose_partitions(const Inspection& now, StatusFindings& found) {
+void diagnose_partitions(const Inspection& now, const Outages& outages, StatusFindings& found) {
     Names offline;
     Names short_of_replicas;
     std::set<NodeId> behind;
     for (const client::TopicView& topic : now.topics) {
         for (const auto& [index, partition] : topic.partitions) {
             const client::TopicPartition name{topic.name, index};
+            if (outages.beyond_repair.contains(name.text())) continue;
             std::set<NodeId> missing(partition.replicas.begin(), partition.replicas.end());
             for (const NodeId id : partition.isr)
                 missing.erase(id);
@@ -256,11 +315,16 @@ void diagnose_partitions(const Inspection& now, StatusFindings& found) {
             }
         }
     }
+    Names needed;
+    for (const auto& [id, names] : outages.leaderless)
+        needed.insert(fmt::format("{}", id));
     if (!offline.empty())
         found.push_back({true,
                          "OfflinePartitions",
                          "there is no leader for " + some_of(offline),
-                         "start the brokers that glasslog topic describe lists as replicas"});
+                         needed.empty() ? "see the logs of the brokers that glasslog topic "
+                                          "describe --offline lists"
+                                        : "start broker " + some_of(needed)});
     if (short_of_replicas.empty()) return;
     found.push_back(
         {true,
@@ -299,14 +363,26 @@ void diagnose_balance(const Inspection& now, StatusFindings& found) {
 
 }  // namespace
 
-StatusFindings diagnose_cluster(const Inspection& now, const std::vector<GroupLag>& groups) {
+StatusFindings diagnose_cluster(const Inspection& now,
+                                const std::vector<GroupLag>& groups,
+                                const std::set<NodeId>& observing_controllers) {
     StatusFindings found;
-    diagnose_nodes(now, found);
+    const Outages outages = find_outages(now);
+    diagnose_nodes(now, outages, found);
+    diagnose_observers(now, observing_controllers, found);
     for (const auto& [id, broker] : now.brokers)
         diagnose_directories(broker, found);
+    // The usual advice for these partitions, to bring other replicas back, cannot help.
+    if (!outages.beyond_repair.empty())
+        found.push_back({true,
+                         "DamageFound",
+                         fmt::format("every replica of {} is damaged, so reads and writes can fail",
+                                     some_of(outages.beyond_repair)),
+                         "if this lasts, follow \"When a file is damaged\" in "
+                         "docs/how-to/manage-disks.md"});
     for (const TroubleText& kind : trouble_texts)
-        diagnose_trouble(now, kind, found);
-    diagnose_partitions(now, found);
+        diagnose_trouble(now, outages, kind, found);
+    diagnose_partitions(now, outages, found);
     diagnose_balance(now, found);
     Names deserted;
     for (const GroupLag& group : groups) {

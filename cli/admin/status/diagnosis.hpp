@@ -24,6 +24,7 @@ struct StatusFinding {
 
 // Returns causes before their effects, and problems before notes.
 std::vector<StatusFinding> diagnose_cluster(const client::operations::Inspection& now,
-                                            const std::vector<GroupLag>& groups);
+                                            const std::vector<GroupLag>& groups,
+                                            const std::set<NodeId>& observing_controllers);
 
 }  // namespace glasslog::cli

@@ -7,7 +7,9 @@
 #include "cli/common/messages.hpp"
 #include "cli/common/table.hpp"
 #include "core/base/byte_count.hpp"
+#include "core/client/admin/admin.hpp"
 #include "core/client/admin/survey.hpp"
+#include "core/config/settings/node.hpp"
 
 #include <fmt/format.h>
 
@@ -77,6 +79,39 @@ std::vector<GroupLag> survey_lags(Session& session,
     }
     std::ranges::stable_sort(lags, std::greater(), &GroupLag::lag);
     return lags;
+}
+
+// Brokers observe the metadata log too, and only their settings show whether they are controllers.
+// A broker that does not show them to this user counts as none.
+std::set<NodeId> observing_controllers(Session& session,
+                                       client::Admin& admin,
+                                       const Inspection& now) {
+    if (!now.quorum) return {};
+    const auto is_controller = [&](NodeId id) {
+        if (!now.brokers.contains(id)) return true;
+        if (!now.brokers.at(id).is_up()) return false;
+        const client::ConfigResource own{std::to_string(id.value()),
+                                         protocol::ConfigResourceType::broker,
+                                         id};
+        const auto entries = session.wait<std::vector<client::ConfigEntry>>(
+            [&](auto done) { admin.describe_configs(own, std::move(done)); });
+        return entries && std::ranges::any_of(*entries, [](const client::ConfigEntry& entry) {
+                   return entry.name == settings::process_roles.key &&
+                          entry.value.value_or("").find("controller") != std::string::npos;
+               });
+    };
+    // The leader remembers an observer for minutes after its last Fetch.
+    constexpr Duration silence_max = Duration::seconds(3);
+    const client::QuorumReplica* const leader = now.quorum->find_voter(now.quorum->leader);
+    if (leader == nullptr || !leader->last_fetch) return {};
+    std::set<NodeId> found;
+    for (const client::QuorumReplica& one : now.quorum->observers) {
+        const bool is_running =
+            one.last_fetch && *leader->last_fetch - *one.last_fetch < silence_max;
+        if (is_running && now.quorum->find_voter(one.id) == nullptr && is_controller(one.id))
+            found.insert(one.id);
+    }
+    return found;
 }
 
 BrokerLoad broker_load(const Inspection& now, const operations::InspectedBroker& broker) {
@@ -202,7 +237,8 @@ ExitCode run_status(const StatusFlags& flags) {
     const auto config = cluster_config(flags.client);
     if (!config) return complain("status", config.error());
     Session session(*config);
-    client::Cluster cluster(session.runtime(), session.config());
+    client::Admin admin(session.runtime(), session.config());
+    client::Cluster& cluster = admin.cluster();
     const auto now = inspect_cluster(session, cluster);
     if (!now) {
         const ExitCode code = fail("status", now.error(), flags.client);
@@ -213,7 +249,8 @@ ExitCode run_status(const StatusFlags& flags) {
         return code;
     }
     const std::vector<GroupLag> groups = survey_lags(session, cluster, *now);
-    const std::vector<StatusFinding> found = diagnose_cluster(*now, groups);
+    const std::vector<StatusFinding> found =
+        diagnose_cluster(*now, groups, observing_controllers(session, admin, *now));
     const std::string& id = cluster.view().cluster_id();
     if (flags.is_json) {
         fmt::print("{}\n", to_text(status_json(id, *now, groups, found)));

@@ -28,6 +28,8 @@ def test_a_partition_without_a_leader_hides_no_other(pair, terminal):
     assert "LEADER_NOT_AVAILABLE: a-1" in listed
     assert "LEADER_NOT_AVAILABLE: a-1" in refused
     assert "a-0" in client("group reset g --topic a --partition 0 --shift-by 0")
+    status = client("status", code=1)
+    assert "only copy of a-1" in status and "next: start broker 2" in status and "decommission" not in status
 
 
 def test_a_controller_removes_the_setting_that_locks_a_broker_out(pair, terminal):
