@@ -31,6 +31,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <list>
 #include <memory>
@@ -139,19 +140,21 @@ void print_kafka_start_lines(NodeId id) {
 }
 
 // Lets programs on this machine watch the broker. It runs without this, too.
-void offer(const broker::Config& config, const broker::Started& started, os::TraceFeed& feed) {
+void offer(const broker::Started& started, os::TraceFeed& feed, runtime::Trace& sink) {
     std::vector<std::uint16_t> ports;
     for (const auto* endpoints : {&started.listening, &started.controllers_listening}) {
         for (const runtime::Endpoint& endpoint : *endpoints)
             ports.push_back(endpoint.port);
     }
     const auto opened = feed.open(ports);
-    if (!opened)
-        print_line(config,
-                   trace::LogLevel::warning,
-                   fmt::format("clients are not affected, but the window will lack the events of "
-                               "this node: {}",
-                               opened.error().text()));
+    if (opened) return;
+    const std::string why = opened.error().errno_value == EADDRINUSE
+                                ? "another node on this machine has the same port number"
+                                : opened.error().text();
+    trace::log(sink,
+               trace::LogLevel::info,
+               "trace",
+               "glasslog-gui cannot watch this node, which works as usual: " + why);
 }
 
 // Partitions that are created at the same time have up to three open files each, which cannot be
@@ -291,7 +294,7 @@ ExitCode serve(broker::Config config,
             if (!started) return abandon(started.error());
             if (parent) print_address(*started);
             if (setup.is_kafka_format) print_kafka_start_lines(config.node_id);
-            offer(config, *started, output.feed());
+            offer(*started, output.feed(), *traces.front());
             broker.subscribe(dynamic_setting_watch(*traces.front()));
             broker.subscribe(certificate_watch(security.tls, config.node_id, *traces.front()));
             broker.subscribe(security_warnings(config, security, *traces.front()));

@@ -4,6 +4,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 namespace glasslog::broker {
 
 Uuid random_id(runtime::Random& random, std::string_view entity) {
@@ -25,8 +27,11 @@ storage::OpenDirectory how_to_open(const Config& config,
 }
 
 std::string opened_text(const Config& config, const storage::OpenedDirectory& opened) {
-    const char* const unclean =
-        opened.partitions.empty() ? "new directory" : "unclean shutdown, recovering";
+    // Formatting can leave a snapshot in the folder of the metadata log, but no topic id.
+    const bool is_new = std::ranges::all_of(opened.partitions, [&](const auto& found) {
+        return opened.is_foreign && found.name.topic == metadata_topic && !found.topic_id;
+    });
+    const char* const unclean = is_new ? "new directory" : "unclean shutdown, recovering";
     return fmt::format("opened {}: cluster {}, node {}, {} partitions, {}",
                        fmt::join(log_directories(config), ","),
                        opened.meta.cluster_id,

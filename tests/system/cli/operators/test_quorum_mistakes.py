@@ -65,7 +65,12 @@ def test_each_message_leads_to_the_next_step_of_replacing_a_disk(terminal, nodes
     nodes[2].process.wait(SECONDS_MAX)
     nodes[2].format("-t", CLUSTER, "-N").start()
 
-    terminal.at(nodes[0].address).soon("glasslog quorum remove 3", "status", code=None)
+    client = terminal.at(nodes[0].address)
+    client.soon("glasslog quorum remove 3", "status", code=None)
+    client("quorum remove 3")
+    client.soon("controller 3 only observes", "status", code=None)
+    client(f"quorum add --config {nodes[2].config_path}")
+    assert "only observes" not in client("status", code=None)
 
 
 @pytest.mark.quick
@@ -75,6 +80,7 @@ def test_a_standalone_controller_starts_before_and_after_its_observers(nodes):
     second.launch().logged("waiting: no controller responds")
 
     first.start()
+    assert "unclean shutdown" not in first.log()
     second.logged("listening on")
     first.stop().start()
     first.run("quorum", "add", "--config", second.config_path, "--request-timeout", 20000)
