@@ -10,6 +10,7 @@
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/client/admin/quotas.hpp"
+#include "core/config/advice.hpp"
 
 #include <fmt/format.h>
 
@@ -210,26 +211,37 @@ private:
         for (const auto& [key, value] : changes) {
             if (value) values.emplace(key, *value);
         }
-        std::optional<ShownSettings> before;
-        if (values.size() < changes.size() && flags_.controllers.empty()) {
-            auto read = read_settings();
-            if (!read) return fail_to_change(read.error());
-            before = std::move(*read);
+        const bool knows_own = flags_.controllers.empty();
+        if (values.size() < changes.size() && knows_own) {
+            const auto before = read_settings();
+            if (!before) return fail_to_change(before.error(), changes);
+            // Scripts rely on Kafka's tool to succeed for a key that is not set.
+            for (const auto& [key, value] : changes) {
+                if (!value && !check_was_set(key, *before) && !flags_.is_kafka_format)
+                    return ExitCode::failed;
+            }
         }
-        ExitCode code = apply(changes);
-        if (code != ExitCode::done) return code;
+        if (const ExitCode code = apply(changes); code != ExitCode::done) return code;
         if (!is_quota()) warn_of_ignored(command_, resource_type(), values);
+        suggest_keys(changes);
+        if (flags_.is_kafka_format) return ExitCode::done;
         for (const auto& [key, value] : changes) {
-            const bool has_effect = value || !before || check_was_set(key, *before);
-            if (flags_.is_kafka_format) continue;
-            if (!has_effect) code = ExitCode::failed;
-            if (has_effect)
-                fmt::print("{} {}{}\n",
-                           value ? "set" : "unset",
-                           key,
-                           value || before ? "" : ", if it was set");
+            fmt::print("{} {}{}\n",
+                       value ? "set" : "unset",
+                       key,
+                       value || knows_own ? "" : ", if it was set");
         }
-        return code;
+        return ExitCode::done;
+    }
+
+    // A topic refuses an unknown key, but a broker stores it.
+    void suggest_keys(const SettingChanges& changes) const {
+        for (const auto& [key, value] : changes) {
+            if (is_quota() || !value || config::find(resource_type(), key) != nullptr) continue;
+            const std::string nearest = config::nearest_key(resource_type(), key);
+            if (!nearest.empty())
+                fmt::print(stderr, "  for '{}', did you mean '{}'?\n", key, nearest);
+        }
     }
 
     bool check_was_set(const std::string& key, const ShownSettings& before) const {
@@ -436,14 +448,16 @@ private:
                 return complain(command_, valid.error());
         }
         const auto written = is_quota() ? write_quotas(changes) : write_configs(changes);
-        return written ? ExitCode::done : fail_to_change(written.error());
+        return written ? ExitCode::done : fail_to_change(written.error(), changes);
     }
 
     // A setting can lock everybody out of a broker, or keep it from starting.
-    ExitCode fail_to_change(const ClientError& error) const {
+    ExitCode fail_to_change(const ClientError& error, const SettingChanges& changes) const {
         const ExitCode code = fail(command_, error, flags_.client);
-        if (error.code == protocol::WireError::invalid_config)
+        if (error.code == protocol::WireError::invalid_config) {
+            suggest_keys(changes);
             fmt::print(stderr, "  see all keys and their values with: describe --all\n");
+        }
         const bool is_out_of_reach =
             error.code == protocol::WireError::broker_not_available ||
             (error.cause != client::Cause::refused && code != ExitCode::interrupted);
@@ -559,7 +573,7 @@ void add_config_command(CLI::App& app, Action& action) {
     command
         ->add_option("keys",
                      flags->settings,
-                     "Names of the settings; exit code 1 if one was not set")
+                     "Names of the settings; if one is not set, nothing changes")
         ->required();
     finish_config_command(*command, flags, &SettingsCommand::unset, action);
     command->footer(

@@ -40,6 +40,8 @@ def test_a_mistyped_key_is_not_reported_as_unset(client):
 
     assert "retension.ms was not set for topic orders; these were: retention.ms" in said
     assert "unset retension.ms" not in said
+    assert "segment.ms" not in client("config describe --topic orders")
+    assert "did you mean 'retention.ms'?" in client("config set --topic orders retension.ms=1", code=1)
 
 
 @pytest.mark.quick
