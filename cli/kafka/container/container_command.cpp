@@ -3,11 +3,12 @@
 
 #include "cli/common/messages.hpp"
 #include "cli/kafka/container/environment.hpp"
+#include "cli/node/broker/node_flags.hpp"
 #include "cli/node/storage/config.hpp"
 #include "cli/node/verify/read_directory.hpp"
 #include "core/base/encoding/base64.hpp"
-#include "core/base/security/sha2.hpp"
 #include "core/broker/config/security.hpp"
+#include "core/client/admin/access.hpp"
 #include "core/config/modes.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
@@ -60,19 +61,26 @@ std::string properties_text(const broker::Properties& settings) {
 
 // The option --add-scram cannot take a password with a comma or in quotes, but it takes its hash.
 std::string salted_credential(const runtime::Credentials& user) {
-    constexpr std::size_t salt_bytes = 32;
     os::OsRandom random;
-    std::vector<std::uint8_t> salt;
-    while (salt.size() < salt_bytes)
-        append_be(salt, random.draw("container", "salt"));
-    const Digest salted =
-        pbkdf2(user.mechanism.ends_with("256") ? Sha2::sha256 : Sha2::sha512,
-               {as_bytes(user.password.reveal()), salt, metadata::scram_iterations_min});
+    const auto salted = client::salt_password(user, metadata::scram_iterations_min, random);
     return fmt::format("{}=[name={},salt={},saltedpassword={}]",
                        user.mechanism,
                        user.user,
-                       encode_base64(salt),
-                       encode_base64(salted));
+                       encode_base64(salted.salt.view()),
+                       encode_base64(salted.salted_password.view()));
+}
+
+// The node would name its temporary file in an error. A variable is to blame if it has the same
+// error by itself.
+Expected<void, InputError> check_settings(const Plan& plan) {
+    const auto whole = config_of(plan.settings, "the settings");
+    if (whole) return {};
+    for (const auto& [key, variable] : plan.sources) {
+        if (!plan.settings.contains(key)) continue;
+        const auto alone = broker::config_from({{key, plan.settings.at(key)}}, variable);
+        if (!alone && alone.error().what == whole.error().what) return Unexpected{alone.error()};
+    }
+    return Unexpected{whole.error()};
 }
 
 // Runs the commands of a plan.
@@ -88,6 +96,8 @@ public:
     }
 
     ExitCode node() {
+        if (const auto valid = check_settings(plan_); !valid)
+            return complain("container", valid.error());
         if (const auto written = write_files("server.properties"); !written)
             return complain("container", written.error().text());
         const bool has_zookeeper = config::mode_of(plan_.settings) == config::Mode::zookeeper;
@@ -218,7 +228,7 @@ private:
                            "KAFKA_CREATE_TOPICS: {} waits for {} brokers\n",
                            topic.name,
                            count);
-            run_at_broker({"cluster", "--kafka-format", "--wait-for", count});
+            run_at_broker({"cluster", "--wait-for", count});
             Words line{"topic",
                        "create",
                        topic.name,

@@ -25,8 +25,9 @@ struct Plan {
     Words notes = {};                               // a line for each variable without effect
 
     // These are empty for ZooKeeper.
-    std::string cluster_id = {};  // empty: the stored one, or else the default
-    Words format_options = {};    // for `glasslog storage format`
+    std::map<std::string, std::string> sources = {};  // the variable of each setting
+    std::string cluster_id = {};                      // empty: the stored one, or else the default
+    Words format_options = {};                        // for `glasslog storage format`
     std::vector<runtime::Credentials> scram_users = {};
     std::vector<FirstTopic> topics = {};
     std::string jaas_file = {};

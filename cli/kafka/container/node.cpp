@@ -100,7 +100,7 @@ private:
 
     void drop(const std::string& key, std::string_view why) {
         if (plan_.settings.erase(key) == 0) return;
-        const std::string& name = sources_.contains(key) ? sources_.at(key) : key;
+        const std::string& name = plan_.sources.contains(key) ? plan_.sources.at(key) : key;
         plan_.notes.push_back(fmt::format("{} has no effect{}", name, why));
     }
 
@@ -204,7 +204,7 @@ private:
                     replaced_in(replaced_in(value, "_{HOSTNAME_COMMAND}", host_output_),
                                 "_{PORT_COMMAND}",
                                 port_output_);
-                sources_[key] = name;
+                plan_.sources[key] = name;
             }
         }
         mend_listener_keys();
@@ -497,7 +497,6 @@ private:
 
     Environment environment_;
     Plan plan_;
-    std::map<std::string, std::string> sources_;  // the variable of each key
     std::string host_output_;
     std::string port_output_;
 };

@@ -85,17 +85,16 @@ void add_node_flags(options::App& command, NodeFlags& flags) {
                     "Configuration file, in the format of Kafka's server.properties")
         ->excludes(file);
     command.add_option("--data DIR", flags.data, "Data directory (log.dirs); the node creates it");
-    command.add_option("--listen [NAME://]HOST:PORT",
-                       flags.listen,
-                       "Address for clients (listeners); port 0 chooses a free port (default: "
-                       "127.0.0.1:9092)");
+    command.add_option(
+        "--listen [NAME://]HOST:PORT",
+        flags.listen,
+        fmt::format("Address for clients (listeners); port 0 chooses a free port (default: {})",
+                    settings::listeners.default_value));
     command
-        .add_option(
-            "--coordination kraft|zookeeper",
-            flags.coordination,
-            "With zookeeper: use the ensemble of zookeeper.connect (default: 127.0.0.1:2181)")
-        ->check(CLI::IsMember({"kraft", "zookeeper"}));
-    command.add_option("--reactors N", flags.reactors, "Threads that serve requests (default: 1)")
+        .add_option("--reactors N",
+                    flags.reactors,
+                    fmt::format("Threads that serve requests (default: {})",
+                                settings::glasslog_reactors.default_value))
         ->check(CLI::Range(1, 64));
     command.add_option("--metrics HOST:PORT",
                        flags.metrics,
@@ -128,13 +127,14 @@ Expected<broker::Config, InputError> config_of(const NodeFlags& flags) {
         properties[settings::listeners.key] =
             fmt::format("{}://{}", listener.name, listener.endpoint.text());
     }
-    if (flags.coordination == "zookeeper")
-        properties.try_emplace(settings::zookeeper_connect.key, "127.0.0.1:2181");
-    if (flags.coordination == "kraft") properties.erase(settings::zookeeper_connect.key);
     if (!flags.metrics.empty()) properties[settings::glasslog_metrics_listener.key] = flags.metrics;
     if (flags.reactors > 0)
         properties[settings::glasslog_reactors.key] = fmt::format("{}", flags.reactors);
-    const std::string where = flags.where();
+    return config_of(std::move(properties), flags.where());
+}
+
+Expected<broker::Config, InputError> config_of(broker::Properties properties,
+                                               const std::string& where) {
     const bool lacks_id = drop_unset_broker_id(properties);
     TRY(check_identity(properties, where));
     TRY(check_misspelled_protections(properties, where));

@@ -16,7 +16,6 @@ struct NodeFlags {
     std::string data;
     std::string listen;
     std::string metrics;
-    std::string coordination;             // empty: zookeeper.connect decides
     std::int64_t reactors = 0;            // 0: from the configuration file
     std::vector<std::string> properties;  // key=value
 
@@ -29,6 +28,8 @@ void add_node_flags(options::App& command, NodeFlags& flags);
 // Options override the configuration file, which overrides the defaults. In ZooKeeper mode without
 // an id, node_id is no_node: see broker_id.hpp.
 Expected<broker::Config, InputError> config_of(const NodeFlags& flags);
+Expected<broker::Config, InputError> config_of(broker::Properties properties,
+                                               const std::string& where);
 
 // True if the texts differ in at most three characters, apart from case and separators.
 bool is_misspelling(std::string typed, std::string_view key);

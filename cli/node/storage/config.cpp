@@ -2,8 +2,6 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
-#include "core/config/settings/connections.hpp"
-#include "core/config/settings/controllers.hpp"
 #include "core/config/settings/node.hpp"
 
 #include <fmt/format.h>
@@ -15,66 +13,6 @@ namespace glasslog::cli {
 namespace {
 
 constexpr protocol::VotersRecord::VersionFeature kraft_versions{0, 1};
-
-// Splits at commas; skips empty parts.
-std::vector<std::string> parts_of(std::string_view text) {
-    const std::vector<std::string_view> parts = split_list(text, ',');
-    return {parts.begin(), parts.end()};
-}
-
-std::string value_of(const broker::Properties& properties, const char* key) {
-    const auto found = properties.find(key);
-    return found == properties.end() ? std::string() : found->second;
-}
-
-Expected<NodeId, InputError> node_of(const broker::Properties& properties,
-                                     const std::string& where) {
-    for (const char* key : {settings::node_id.key, settings::broker_id.key}) {
-        const std::string text = value_of(properties, key);
-        if (text.empty()) continue;
-        const auto number = parse_number<std::int32_t>(text);
-        if (number && *number >= 0) return NodeId(*number);
-        return Unexpected{InputError{where,
-                                     fmt::format("{}={} cannot be used", key, text),
-                                     "a number from 0 on",
-                                     {}}};
-    }
-    return NodeId(1);
-}
-
-Expected<bool, InputError> controls(const broker::Properties& properties,
-                                    const std::string& where) {
-    const std::vector<std::string> roles =
-        parts_of(value_of(properties, settings::process_roles.key));
-    for (const std::string& role : roles) {
-        if (role == "broker" || role == "controller") continue;
-        return Unexpected{InputError{where,
-                                     fmt::format("'{}' is not a role (process.roles)", role),
-                                     "broker, controller or both",
-                                     {}}};
-    }
-    return roles.empty() || std::ranges::count(roles, "controller") > 0;
-}
-
-Expected<void, InputError> read_endpoint(const broker::Properties& properties,
-                                         const std::string& where,
-                                         StorageConfig& config) {
-    const auto names = parts_of(value_of(properties, settings::controller_listener_names.key));
-    if (names.empty()) return {};
-    config.controller_listener = broker::normal_name(names.front());
-    for (const char* key : {settings::listeners.key, settings::advertised_listeners.key}) {
-        for (const std::string& part : parts_of(value_of(properties, key))) {
-            const auto listener =
-                TRY(broker::parse_listener(part, fmt::format("{}: {}", where, key)));
-            if (listener.name != config.controller_listener) continue;
-            const bool is_any = listener.endpoint.host.empty();
-            config.controller_endpoint = {listener.name,
-                                          is_any ? "localhost" : listener.endpoint.host,
-                                          listener.endpoint.port};
-        }
-    }
-    return {};
-}
 
 InputError no_controller(std::string_view text, const std::string& what) {
     return {"--initial-controllers",
@@ -127,33 +65,31 @@ std::vector<std::string> StorageConfig::directories() const {
 
 Expected<StorageConfig, InputError> storage_config_from(const broker::Properties& properties,
                                                         const std::string& where) {
-    StorageConfig config;
-    config.node = TRY(node_of(properties, where));
-    config.is_controller = TRY(controls(properties, where));
-    config.data = broker::directories_in(value_of(properties, settings::log_dirs.key));
-    if (config.data.empty())
-        config.data = broker::directories_in(value_of(properties, settings::log_dir.key));
-    if (config.data.empty()) {
+    if (!properties.contains(settings::log_dirs.key) &&
+        !properties.contains(settings::log_dir.key)) {
         return Unexpected{InputError{where,
                                      "log.dirs is missing",
                                      "log.dirs=DIRECTORY; separate several by commas",
                                      {}}};
     }
-    config.metadata = value_of(properties, settings::metadata_log_dir.key);
-    if (config.metadata.empty()) config.metadata = config.data.front();
-    std::erase_if(config.data, [&](const std::string& directory) {
-        return broker::is_same_directory(directory, config.metadata);
-    });
-    config.has_configured_voters =
-        !value_of(properties, settings::controller_quorum_voters.key).empty();
-    TRY(read_endpoint(properties, where, config));
+    const broker::Config node = TRY(broker::config_from(properties, where, "localhost"));
+    StorageConfig config{.node = node.node_id,
+                         .is_controller = node.roles.is_controller,
+                         .data = node.further_log_directories,
+                         .metadata = node.log_directory,
+                         .has_configured_voters = !node.quorum.voters.empty(),
+                         .controller_listener = node.quorum.listener_name};
+    for (const auto& [bind, advertised] : node.quorum.listeners) {
+        if (bind.name == config.controller_listener)
+            config.controller_endpoint = {bind.name, advertised.host, advertised.port};
+    }
     return config;
 }
 
 Expected<protocol::VotersRecord, InputError> parse_initial_controllers(
     std::string_view text, const std::string& listener) {
     protocol::VotersRecord voters;
-    for (const std::string& part : parts_of(text)) {
+    for (const std::string_view part : split_list(text, ',')) {
         auto voter = TRY(parse_controller(part, listener));
         const bool is_there = std::ranges::count(voters.voters,
                                                  voter.voter_id,

@@ -27,13 +27,13 @@ struct StorageConfig {
     std::string controller_listener;     // the first of controller.listener.names; may be empty
     // The address of this controller, from advertised.listeners or listeners. "localhost" if the
     // host is empty.
-    std::optional<protocol::VotersRecord::Endpoint> controller_endpoint;
+    std::optional<protocol::VotersRecord::Endpoint> controller_endpoint = {};
 
     // Returns all directories, beginning with the metadata directory.
     std::vector<std::string> directories() const;
 };
 
-// where: the name of the file, for errors.
+// Refuses a file that the node would refuse. where: its name, for errors.
 Expected<StorageConfig, InputError> storage_config_from(const broker::Properties& properties,
                                                         const std::string& where);
 

@@ -8,7 +8,6 @@
 #include "cli/node/storage/config.hpp"
 #include "cli/node/storage/info.hpp"
 #include "cli/node/verify/read_directory.hpp"
-#include "core/broker/config/values.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
@@ -108,26 +107,6 @@ private:
 // How the node finds its first quorum.
 enum class Quorum : std::uint8_t { configured, standalone, initial, none };
 
-// The address of the first voter is stored, and nodes that join later connect to it.
-Expected<void, InputError> check_own_address(const std::string& file, const StorageConfig& config) {
-    if (!config.controller_endpoint) {
-        return Unexpected{InputError{file,
-                                     "the controller has no listener",
-                                     "controller.listener.names, and a listener of that name",
-                                     "for example CONTROLLER, and CONTROLLER://127.0.0.1:9093"}};
-    }
-    const auto& endpoint = *config.controller_endpoint;
-    if (!broker::is_wildcard_host(endpoint.host)) return {};
-    return Unexpected{InputError{
-        file,
-        fmt::format("nobody can connect to a controller at {}", endpoint.host),
-        {},
-        fmt::format(
-            "add {}://HOST:{} to advertised.listeners, with a name or address of this machine",
-            config.controller_listener,
-            endpoint.port)}};
-}
-
 Expected<Quorum, InputError> quorum_of(const StorageFlags& flags, const StorageConfig& config) {
     const bool has_initial = !flags.initial_controllers.empty();
     const int count = int{flags.is_standalone} + int{has_initial} + int{flags.has_no_controllers};
@@ -166,8 +145,12 @@ Expected<Quorum, InputError> quorum_of(const StorageFlags& flags, const StorageC
                                      "format a broker without this option"}};
     }
     if (has_initial) return Quorum::initial;
-    TRY(check_own_address(flags.config_file, config));
-    return Quorum::standalone;
+    // The address of the first voter is stored, and nodes that join later connect to it.
+    if (config.controller_endpoint) return Quorum::standalone;
+    return Unexpected{InputError{flags.config_file,
+                                 "the controller has no listener",
+                                 "controller.listener.names, and a listener of that name",
+                                 "for example CONTROLLER, and CONTROLLER://127.0.0.1:9093"}};
 }
 
 // kraft.version follows from the quorum. --feature kraft.version is accepted if it agrees.

@@ -102,6 +102,14 @@ def test_a_variable_that_cannot_be_followed_stops_the_start(translate, variables
     assert reason in translate(variables, code=2)[1]
 
 
+@pytest.mark.parametrize("variable", ["KAFKA_NUM_PARTITIONS", "KAFKA_CFG_LISTENERS", "KAFKA_PROCESS_ROLES"])
+def test_an_invalid_value_is_reported_for_its_variable(terminal, variable):
+    said = terminal("container", env=variables_of(f"{variable}=x KAFKA_LOG_DIRS=data"), code=2)
+
+    assert f"glasslog container: {variable}: " in said
+    assert not (terminal.folder / "data").exists()
+
+
 def test_no_default_weakens_a_protection(translate, tmp_path):
     (tmp_path / "secret").write_text("chosen\n")
     sasl = "LISTENERS=SASL_PLAINTEXT://:1 KAFKA_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT"

@@ -29,6 +29,7 @@ def test_a_voter_is_not_stored_with_an_address_that_nobody_can_reach(terminal, h
     configure(terminal, "log.dirs=a", host)
 
     assert "advertised.listeners" in terminal(f"{FORMAT} --standalone", code=2)
+    configure(terminal, "log.dirs=a", "127.0.0.1")
     assert "nobody can connect" in terminal(f"{FORMAT} -I 1@{host}:9093:vzH3etEoRfGgHh8ISBSSTg", code=2)
     assert not (terminal.folder / "a").exists()
 
@@ -41,3 +42,10 @@ def test_a_broker_starts_in_a_directory_with_only_hidden_files(terminal):
 
     broker.wait_for("listening")
     assert (terminal.folder / "data/.snapshot").is_dir()
+
+
+def test_format_refuses_a_file_that_the_node_would_refuse(terminal):
+    configure(terminal, "log.dirs=a\nnum.partitions=x")
+
+    assert "num.partitions=x is not valid" in terminal(f"{FORMAT} --standalone", code=2)
+    assert not (terminal.folder / "a").exists()

@@ -44,7 +44,9 @@ TEST(StorageConfigTest, UsesMetadataLogDir) {
 }
 
 TEST(StorageConfigTest, UsesTheAdvertisedListener) {
-    const std::string file = "log.dirs=/a\ncontroller.listener.names=CTL\nlisteners=CTL://:9093\n";
+    const std::string file =
+        "log.dirs=/a\nprocess.roles=controller\ncontroller.quorum.bootstrap.servers=x:1\n"
+        "controller.listener.names=CTL\nlisteners=CTL://:9093\n";
     const auto plain = read(file);
     const auto advertised = read(file + "advertised.listeners=CTL://outside:19093\n");
 
@@ -55,10 +57,16 @@ TEST(StorageConfigTest, UsesTheAdvertisedListener) {
 }
 
 TEST(StorageConfigTest, DistinguishesBrokersAndControllers) {
-    EXPECT_FALSE(read("log.dirs=/a\nprocess.roles=broker\n")->is_controller);
-    EXPECT_TRUE(read("log.dirs=/a\nprocess.roles=controller\n")->is_controller);
+    const std::string file =
+        "log.dirs=/a\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.voters=1@a:1\n";
+    const auto broker = read(file + "node.id=2\nprocess.roles=broker\n");
+    const auto controller = read(file + "process.roles=controller\n");
+
+    ASSERT_TRUE(broker && controller);
+    EXPECT_FALSE(broker->is_controller);
+    EXPECT_TRUE(controller->is_controller);
+    EXPECT_TRUE(controller->has_configured_voters);
     EXPECT_TRUE(read("log.dirs=/a\n")->is_controller);
-    EXPECT_TRUE(read("log.dirs=/a\ncontroller.quorum.voters=1@a:1\n")->has_configured_voters);
 }
 
 TEST(StorageConfigTest, RejectsInvalidSettings) {
