@@ -44,10 +44,6 @@ constexpr const char* main_examples =
 
 static_assert(std::string_view(GLASSLOG_VERSION).starts_with(glasslog::protocol::software_version));
 
-// Commands of `glasslog sim` in version 0.1 that are options now.
-constexpr std::pair<std::string_view, const char*> former_commands[]{
-    {"print", "run --print"}, {"selfcheck", "run --check-determinism"}};
-
 // Returns "trace why" for "why": a command of this name that is one level further down. Else empty.
 std::string command_below(const App& app, const std::string& word) {
     for (const App* command : app.commands()) {
@@ -64,9 +60,6 @@ void explain_unknown_command(const App& app, const std::string& path, const std:
     for (const App* command : app.commands())
         commands.push_back(command->get_name());
     std::string nearest = command_below(app, word);
-    for (const auto& [former, present] : former_commands) {
-        if (app.get_name() == "sim" && word == former) nearest = present;
-    }
     if (nearest.empty()) nearest = glasslog::nearest_word(word, commands);
     fmt::print(stderr,
                "{0}: unknown command '{1}'{2}\nRun '{0} --help' for the list of commands.\n",

@@ -1,10 +1,7 @@
-// glasslog cluster: the id of the cluster, its brokers, and the APIs that they serve.
+// glasslog cluster: the work of kafka-cluster, kafka-broker-api-versions and cub kafka-ready.
 
 #include "cli/common/commands.hpp"
-#include "cli/common/json.hpp"
-#include "cli/common/kafka_format.hpp"
 #include "cli/common/session.hpp"
-#include "cli/common/table.hpp"
 #include "core/client/admin/replicas.hpp"
 #include "core/protocol/messages/api_versions.hpp"
 
@@ -23,8 +20,6 @@ struct ClusterFlags {
     ClientFlags client;
     std::uint64_t broker_count_min = 1;
     bool shows_apis = false;
-    bool is_json = false;
-    bool is_kafka_format = false;
 };
 
 struct BrokerFacts {
@@ -104,29 +99,6 @@ void print_kafka_apis(const BrokerFacts& broker) {
     fmt::print("(\n{}\n)\n", fmt::join(lines, ",\n"));
 }
 
-void print_cluster(const std::string& id,
-                   const std::vector<BrokerFacts>& brokers,
-                   const ClusterFlags& flags) {
-    Json json{{"id", id}, {"brokers", Json::array()}};
-    TextRows rows{{"BROKER", "ADDRESS", "RACK"}};
-    TextRows apis{{"BROKER", "API", "VERSIONS"}};
-    for (const auto& [view, served, error] : brokers) {
-        const std::string node = std::to_string(view.id.value());
-        rows.push_back({node, view.endpoint.text(), view.rack.value_or("")});
-        Json one{{"id", view.id.value()},
-                 {"address", view.endpoint.text()},
-                 {"rack", view.rack ? Json(*view.rack) : Json()}};
-        for (const auto& [key, first, last] : served) {
-            apis.push_back({node, protocol::api_name(key), fmt::format("{} to {}", first, last)});
-            one["apis"][protocol::api_name(key)] = {first, last};
-        }
-        json["brokers"].push_back(std::move(one));
-    }
-    if (flags.is_json) return fmt::print("{}\n", to_text(json));
-    fmt::print("cluster {}\n{}", id, aligned_text(rows));
-    if (flags.shows_apis) fmt::print("\n{}", aligned_text(apis));
-}
-
 ExitCode run_cluster(const ClusterFlags& flags) {
     const auto config = cluster_config(flags.client);
     if (!config) return complain("cluster", config.error());
@@ -134,12 +106,7 @@ ExitCode run_cluster(const ClusterFlags& flags) {
     client::Cluster cluster(session.runtime(), session.config());
     const auto brokers = describe_cluster(session, cluster, flags);
     if (!brokers) return fail("cluster", brokers.error(), flags.client);
-    if (!flags.is_kafka_format) {
-        print_cluster(cluster.view().cluster_id(), *brokers, flags);
-        for (const BrokerFacts& broker : *brokers) {
-            if (broker.apis_error) return fail("cluster", *broker.apis_error, flags.client);
-        }
-    } else if (flags.shows_apis) {
+    if (flags.shows_apis) {
         std::ranges::for_each(*brokers, print_kafka_apis);
     } else {
         fmt::print("Cluster ID: {}\n", cluster.view().cluster_id());
@@ -150,18 +117,15 @@ ExitCode run_cluster(const ClusterFlags& flags) {
 }  // namespace
 
 void add_cluster_command(CLI::App& app, Action& action) {
-    CLI::App* command = app.add_subcommand("cluster", "Show the id and the brokers of a cluster");
+    CLI::App* command =
+        app.add_subcommand("cluster", "Show a cluster's id or APIs, as Kafka's tools do");
     auto flags = std::make_shared<ClusterFlags>();
-    command->add_flag("--apis",
-                      flags->shows_apis,
-                      "Also show the APIs and versions of each broker");
+    command->add_flag("--apis", flags->shows_apis, "Show the APIs and versions of each broker");
     command
         ->add_option("--wait-for N",
                      flags->broker_count_min,
                      "Wait until N brokers are running, at most for --request-timeout")
         ->check(CLI::PositiveNumber);
-    command->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_kafka_format_flag(*command, flags->is_kafka_format, "kafka-cluster");
     add_client_flags(*command, flags->client);
     command->footer(
         "Examples:\n"

@@ -38,7 +38,6 @@ struct ProduceFlags {
     std::optional<std::int32_t> partition;
     std::string acks = "all";
     std::string compression = "none";
-    bool is_idempotent = false;
     bool is_plain = false;  // --no-idempotent
     std::size_t batch_bytes = 16 * 1024;
     std::int64_t linger_ms = 5;
@@ -84,12 +83,6 @@ Expected<client::ProducerConfig, InputError> producer_config(const ProduceFlags&
     TRY(apply_transaction_flags(flags.transaction, config));
     if (flags.acks == "0") config.acks = client::Acks::none;
     if (flags.acks == "1") config.acks = client::Acks::leader;
-    if (flags.is_idempotent && config.acks != client::Acks::all) {
-        return Unexpected{InputError{"--idempotent",
-                                     fmt::format("cannot be used with --acks {}", flags.acks),
-                                     "--acks all",
-                                     {}}};
-    }
     for (const std::string& header : flags.headers) {
         if (header.find('=') != std::string::npos) continue;
         return Unexpected{InputError{"--header",
@@ -644,15 +637,9 @@ void add_produce_command(CLI::App& app, Action& action) {
                      "Compression of batches: none, gzip, snappy, lz4 or zstd")
         ->capture_default_str()
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
-    auto* yes =
-        command->add_flag("--idempotent",
-                          flags->is_idempotent,
-                          "Prevent duplicated and reordered records (default with --acks all)");
-    command
-        ->add_flag("--no-idempotent",
-                   flags->is_plain,
-                   "Send without producer id and sequence numbers")
-        ->excludes(yes);
+    command->add_flag("--no-idempotent",
+                      flags->is_plain,
+                      "Send without producer id and sequence numbers, as with --acks 0 or 1");
     add_batching_flags(*command, *flags);
     add_console_flags(*command, *flags);
     add_transactional_flags(*command, *flags);

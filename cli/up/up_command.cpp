@@ -5,6 +5,7 @@
 #include "cli/sim/explore/commands.hpp"
 #include "cli/up/commands.hpp"
 #include "cli/up/run.hpp"
+#include "core/config/settings/node.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/network/listening_sockets.hpp"
 #include "core/os/os_node.hpp"
@@ -234,11 +235,13 @@ ExitCode run(UpFlags flags) {
 }
 
 void add_node_flags(CLI::App& command, UpFlags& flags) {
-    auto* nodes = command
-                      .add_option("--nodes N",
-                                  flags.wish.nodes,
-                                  "Number of nodes, each broker and controller (default: 3)")
-                      ->check(CLI::Range(1, 100));
+    auto* nodes =
+        command
+            .add_option("--nodes N",
+                        flags.wish.nodes,
+                        fmt::format("Number of nodes, each broker and controller (default: {})",
+                                    default_node_count))
+            ->check(CLI::Range(1, 100));
     auto* controllers =
         command
             .add_option("--controllers N",
@@ -247,9 +250,12 @@ void add_node_flags(CLI::App& command, UpFlags& flags) {
             ->check(CLI::Range(1, 100))
             ->excludes(nodes);
     command
-        .add_option("--zookeeper N",
-                    flags.wish.zookeeper_servers,
-                    "Number of ZooKeeper servers; the brokers (default: 3) run in ZooKeeper mode")
+        .add_option(
+            "--zookeeper N",
+            flags.wish.zookeeper_servers,
+            fmt::format(
+                "Number of ZooKeeper servers; the brokers (default: {}) run in ZooKeeper mode",
+                default_node_count))
         ->check(CLI::Range(1, 9))
         ->excludes(nodes)
         ->excludes(controllers);
@@ -293,12 +299,15 @@ void add_start_flags(CLI::App& command, UpFlags& flags) {
                   "at Ctrl-C, kill the nodes and delete the directory")
         ->excludes("--data");
     command
-        .add_option("--port PORT", flags.wish.port, "Port of node 1 for clients (default: 9092)")
+        .add_option("--port PORT",
+                    flags.wish.port,
+                    fmt::format("Port of node 1 for clients (default: {})", default_port))
         ->check(CLI::Range(1, 65'535));
     command
         .add_option("--reactors N",
                     flags.reactors,
-                    "Threads of each node that serve requests (default: 1)")
+                    fmt::format("Threads of each node that serve requests (default: {})",
+                                settings::glasslog_reactors.default_value))
         ->check(CLI::Range(1, 64));
     command.add_option("--set KEY=VALUE",
                        flags.properties,

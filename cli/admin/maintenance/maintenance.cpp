@@ -43,9 +43,8 @@ std::string action_text(const operations::Action& action) {
 void add_maintenance_flags(CLI::App& command, MaintenanceFlags& flags) {
     command.add_flag("--dry-run", flags.is_dry_run, "Only show the plan");
     command
-        .add_option("--patience MS",
-                    flags.patience_ms,
-                    "Give up after this time without progress; default: 10 minutes")
+        .add_option("--patience MS", flags.patience_ms, "Give up after this time without progress")
+        ->capture_default_str()
         ->check(CLI::Range(1, INT32_MAX));
     add_client_flags(command, flags.client);
 }

@@ -196,8 +196,8 @@ void add_rebalance_flags(CLI::App& command,
     command
         .add_option("--throttle BYTES",
                     flags->throttle,
-                    "Copy at most this many bytes per second from and to each broker; 0: no limit; "
-                    "default: 50000000")
+                    "Copy at most this many bytes per second from and to each broker; 0: no limit")
+        ->capture_default_str()
         ->check(CLI::NonNegativeNumber);
     command.add_flag("--json",
                      flags->is_json,

@@ -275,19 +275,17 @@ void print_json(const std::vector<TopicFacts>& all, const DescribeFlags& flags) 
 
 void add_describe_flags(CLI::App& command, DescribeFlags& flags) {
     command.add_option("topic,--topic", flags.topic, "Name of the topic (default: all topics)");
-    command.add_flag("--under-replicated,--under-replicated-partitions",
+    command.add_flag("--under-replicated",
                      flags.wants_under_replicated,
                      "List only partitions with replicas that are not in sync");
-    command.add_flag("--offline,--unavailable-partitions",
-                     flags.wants_offline,
-                     "List only partitions without a leader");
-    command.add_flag("--under-min-isr,--under-min-isr-partitions",
+    command.add_flag("--offline", flags.wants_offline, "List only partitions without a leader");
+    command.add_flag("--under-min-isr",
                      flags.wants_under_min_isr,
                      "List only partitions with fewer in-sync replicas than min.insync.replicas");
-    command.add_flag("--at-min-isr,--at-min-isr-partitions",
+    command.add_flag("--at-min-isr",
                      flags.wants_at_min_isr,
                      "List only partitions with exactly min.insync.replicas in-sync replicas");
-    command.add_flag("--with-settings,--topics-with-overrides",
+    command.add_flag("--with-settings",
                      flags.wants_overrides,
                      "Show only topics that have settings of their own");
     command.add_flag("--exclude-internal", flags.hides_internal, "Leave out internal topics");

@@ -278,7 +278,7 @@ void add_consume_command(CLI::App& app, Action& action) {
     command->add_option("--max-messages,-n N", flags->read.messages_max, "Exit after N records")
         ->check(CLI::PositiveNumber);
     command
-        ->add_option("--timeout,--timeout-ms MS",
+        ->add_option("--timeout MS",
                      flags->read.timeout_ms,
                      "Exit after this many milliseconds without a new record; with --max-messages, "
                      "fail if fewer records arrived")

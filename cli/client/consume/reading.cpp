@@ -473,8 +473,9 @@ void add_protocol_flags(CLI::App& command, MemberFlags& flags) {
     command
         .add_option("--session-timeout MS",
                     flags.session_timeout_ms,
-                    "Time without heartbeats after which a classic group removes the member "
-                    "(default: 45000)")
+                    fmt::format("Time without heartbeats after which a classic group removes the "
+                                "member (default: {})",
+                                client::GroupConfig().session_timeout.milliseconds()))
         ->check(CLI::Range(100, 3'600'000));
 }
 

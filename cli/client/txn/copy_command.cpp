@@ -140,7 +140,7 @@ void Copy::explain_wait() {
     fmt::print(stderr,
                "glasslog {0}: has no partitions yet\n"
                "  a crashed member keeps its partitions until its session expires "
-               "(--session-timeout, by default 45 s)\n  see: glasslog group describe {1}\n",
+               "(--session-timeout)\n  see: glasslog group describe {1}\n",
                copy_command,
                config_.group.group_id);
 }
@@ -261,7 +261,8 @@ void add_copy_command(CLI::App& txn, Action& action) {
         ->required();
     add_transaction_flags(*command,
                           flags->transaction,
-                          "The most records in one transaction (default: 1000)")
+                          fmt::format("The most records in one transaction (default: {})",
+                                      default_transaction_records))
         ->required();
     command->add_flag("--exit-at-end,-e",
                       flags->source.stops_at_end,

@@ -15,9 +15,11 @@ CLI::Option* add_transaction_flags(CLI::App& command,
                            "Write in transactions; fences an earlier process with this id, and "
                            "aborts its open transaction");
     command
-        .add_option("--transaction-timeout MS",
-                    flags.timeout_ms,
-                    "Time after which the coordinator aborts an open transaction (default: 60000)")
+        .add_option(
+            "--transaction-timeout MS",
+            flags.timeout_ms,
+            fmt::format("Time after which the coordinator aborts an open transaction (default: {})",
+                        client::ProducerConfig().transaction_timeout.milliseconds()))
         ->check(CLI::Range(1, INT32_MAX));
     command.add_option("--transaction-records N", flags.records_max, about_records)
         ->check(CLI::Range(1, INT32_MAX));

@@ -387,8 +387,8 @@ constexpr Form class_forms[] = {
     {"kafka.tools.GetOffsetShell org.apache.kafka.tools.GetOffsetShell", "offsets", of_offsets,
      patient_with_patterns, false, get_offsets},
 };
-constexpr Form versions_forms[] = {{"", "cluster --apis", {}, "--kafka-format"}};
-constexpr Form cluster_forms[] = {{"cluster-id", "cluster", {}, patient}};
+constexpr Form versions_forms[] = {{"", "cluster --apis", {}, ""}};
+constexpr Form cluster_forms[] = {{"cluster-id", "cluster", {}, "--request-timeout 60000"}};
 constexpr Form quorum_forms[] = {{"describe", "quorum describe", {}, "", true}};
 constexpr Form storage_forms[] = {{"", "storage", {}, "", true}};
 constexpr Form server_forms[] = {{"", "broker", of_server, "--kafka-format", true}};

@@ -42,7 +42,7 @@ def test_an_idle_partition_goes_on(idle):
 
 def test_a_consumer_does_not_skip_an_idle_segment_that_was_removed(idle):
     max(idle.data.glob("orders-0/*.log")).unlink()
-    result = idle.run("consume", "orders", "--from-beginning", "--exit-at-end", "--timeout-ms", "3000", code=None)
+    result = idle.run("consume", "orders", "--from-beginning", "--exit-at-end", "--timeout", "3000", code=None)
     assert result.returncode != 0
     idle.logged("the file is missing")
 
