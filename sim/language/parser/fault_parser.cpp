@@ -1,6 +1,7 @@
 #include "sim/language/parser/fault_parser.hpp"
 
 #include "core/base/check.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/base/random.hpp"
 #include "core/base/text/parse.hpp"
 #include "sim/faults/duration_text.hpp"
@@ -97,8 +98,22 @@ Read<std::string> take_damaged_path(TokenReader& line) {
     return path;
 }
 
+// Internal topics are not declared, and the brokers' settings say how many partitions they have.
+bool is_internal_partition(std::string_view name) {
+    const std::size_t dash = name.rfind('-');
+    if (dash == name.npos || !parse_number<std::uint32_t>(name.substr(dash + 1))) return false;
+    const std::string_view topic = name.substr(0, dash);
+    return topic == metadata_topic || topic == offsets_topic || topic == transaction_topic ||
+           topic == share_state_topic || topic == remote_log_metadata_topic;
+}
+
+Read<std::string> take_partition_of_file(TokenReader& line, const Vocabulary& words) {
+    if (is_internal_partition(line.peek().text)) return line.take_word(phrase("a partition"));
+    return line.take_name(phrase("a partition"), words.partitions);
+}
+
 // Takes a path, or a kind of file: "segment", or "segment(orders-0)".
-Read<FaultArgument> take_file(TokenReader& line) {
+Read<FaultArgument> take_file(TokenReader& line, const Vocabulary& words) {
     if (line.peek().text.find('/') != std::string::npos)
         return FaultArgument(TRY(take_damaged_path(line)));
     std::vector<std::string> names;
@@ -107,7 +122,7 @@ Read<FaultArgument> take_file(TokenReader& line) {
     FileChoice choice{find_file_kind(TRY(line.take_one_of(names)))};
     const FilePlace place = choice.kind->place;
     if ((place == FilePlace::partition || place == FilePlace::anywhere) && line.skip("(")) {
-        choice.partition = TRY(line.take_word(phrase("a partition, such as orders-0")));
+        choice.partition = TRY(take_partition_of_file(line, words));
         TRY(line.take_one_of({")"}));
     }
     return FaultArgument(std::move(choice));
@@ -119,7 +134,9 @@ std::int64_t index_of_word(const std::vector<std::string>& words, std::string_vi
     return found - words.begin();
 }
 
-Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& parameter) {
+Read<FaultArgument> take_fault_value(TokenReader& line,
+                                     const Vocabulary& words,
+                                     const FaultParameter& parameter) {
     using enum FaultParameter::Type;
     switch (parameter.type) {
         case number:
@@ -131,7 +148,7 @@ Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& pa
         case path:
             return FaultArgument(TRY(take_path(line)));
         case file:
-            return take_file(line);
+            return take_file(line, words);
         case directory: {
             const std::string whole = TRY(take_path(line));
             return FaultArgument(whole.substr(0, whole.find('/')));
@@ -141,9 +158,9 @@ Read<FaultArgument> take_fault_value(TokenReader& line, const FaultParameter& pa
         case crash_model:
             return FaultArgument(TRY(take_crash_model(line)));
         case word: {
-            const std::vector<std::string> words = parameter.words();
-            const std::string taken = TRY(line.take_one_of(words));
-            return FaultArgument(index_of_word(words, taken));
+            const std::vector<std::string> choices = parameter.words();
+            const std::string taken = TRY(line.take_one_of(choices));
+            return FaultArgument(index_of_word(choices, taken));
         }
         case absent:
             break;
@@ -158,14 +175,16 @@ bool is_left_out(const TokenReader& line, const FaultParameter& parameter) {
     return line.is_at_end() || next == "for" || next == "as";
 }
 
-Read<std::vector<FaultArgument>> take_fault_values(TokenReader& line, const FaultKind& kind) {
+Read<std::vector<FaultArgument>> take_fault_values(TokenReader& line,
+                                                   const Vocabulary& words,
+                                                   const FaultKind& kind) {
     std::vector<FaultArgument> values;
     for (const FaultParameter& parameter : kind.parameters) {
         if (parameter.type == FaultParameter::Type::absent) break;
         values.emplace_back();
         if (is_left_out(line, parameter)) continue;
         if (!parameter.keyword.empty()) TRY(line.take_one_of({std::string(parameter.keyword)}));
-        values.back() = TRY(take_fault_value(line, parameter));
+        values.back() = TRY(take_fault_value(line, words, parameter));
     }
     return values;
 }
@@ -214,7 +233,7 @@ Read<FaultStep> take_fault(TokenReader& line, const Vocabulary& words, const std
     FaultStep step{.kind = find_fault_kind(word), .place = line.place()};
     TRY(require_security(line, *step.kind, words.security));
     TRY(take_fault_nodes(line, words, step));
-    step.values = TRY(take_fault_values(line, *step.kind));
+    step.values = TRY(take_fault_values(line, words, *step.kind));
     while (!line.is_at_end()) {
         if (!step.lasting && line.skip("for")) {
             step.lasting = TRY(line.take_duration());
@@ -229,7 +248,7 @@ Read<FaultStep> take_fault(TokenReader& line, const Vocabulary& words, const std
 
 std::vector<FaultArgument> values_in_chaos(const FaultKind& kind) {
     TokenReader line = *TokenReader::split(kind.in_chaos, "in_chaos", 1);
-    auto values = take_fault_values(line, kind);
+    auto values = take_fault_values(line, Vocabulary(), kind);
     CHECK(values.has_value(), "{}: {}", kind.name, values.error().text());
     return std::move(*values);
 }

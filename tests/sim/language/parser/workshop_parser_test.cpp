@@ -62,6 +62,17 @@ TEST(WorkshopParserTest, LaterLinesCanNameWhatAStepAdds) {
     EXPECT_THAT(printed_shop(lines), HasSubstr("expect   leader(orders-1) == b3"));
 }
 
+TEST(WorkshopParserTest, ADamagedFileIsOfAKnownPartition) {
+    const auto damage = [](const std::string& partition) {
+        return printed_shop("at 1s lose-file b1 segment(" + partition + ")");
+    };
+
+    EXPECT_THAT(damage("ordres-0"), HasSubstr("did you mean 'orders-0'?"));
+    EXPECT_THAT(damage("orders-1"), HasSubstr("unexpected word 'orders-1'"));
+    EXPECT_THAT(damage("__consumer_offset-0"), HasSubstr("unexpected word"));
+    EXPECT_THAT(damage("__consumer_offsets-0"), HasSubstr("segment(__consumer_offsets-0)\n"));
+}
+
 TEST(WorkshopParserTest, RefusesWhatCannotRun) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"stage record", "did you mean 'records'?"},
