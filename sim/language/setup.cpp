@@ -137,13 +137,33 @@ bool may_share_group(const LoadSpec& one, const LoadSpec& other) {
     return (first->protocol == "streams") == (second->protocol == "streams");
 }
 
+// Returns the topics and loads that a load names. An empty name stands for an option without one.
+std::vector<std::string> names_used_by(const LoadSpec& load) {
+    std::vector<std::string> names{load.topic};
+    const auto add_names = [&](const auto& work) {
+        if constexpr (requires { work.output; }) names.push_back(work.output);
+        if constexpr (requires { work.positions; }) names.push_back(work.positions);
+        if constexpr (requires { work.schema; }) names.push_back(work.schema.registry);
+    };
+    std::visit(add_names, load.work);
+    const auto* const session = std::get_if<SessionLoad>(&load.work);
+    if (const auto* const lock = session ? std::get_if<LockWork>(&session->work) : nullptr)
+        names.push_back(lock->resource);
+    return names;
+}
+
 Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     const LoadSpec& load = step.load;
     if (auto conflict = name_conflict(setup, load.client)) return conflict;
-    const auto* const member = std::get_if<MemberLoad>(&load.work);
-    for (const std::string& topic : {load.topic, member == nullptr ? "" : member->output}) {
-        if (!topic.empty() && find_topic(setup, topic) == nullptr) return absence_of(setup, topic);
+    for (const std::string& name : names_used_by(load)) {
+        if (!name.empty() && !find_topic(setup, name) && !find_load(setup, name))
+            return absence_of(setup, name);
     }
+    // The brokers may create a topic for dead letters, so it need not be declared.
+    const auto* const worker = std::get_if<WorkerLoad>(&load.work);
+    if (worker != nullptr && lists_name(setup.removed_names, worker->dead_letters))
+        return absence_of(setup, worker->dead_letters);
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
     const std::string group = group_of_load(load);
     if (group.empty()) return std::nullopt;
     if (auto conflict = removed_group(setup, group))

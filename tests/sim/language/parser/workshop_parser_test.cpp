@@ -73,6 +73,18 @@ TEST(WorkshopParserTest, ADamagedFileIsOfAKnownPartition) {
     EXPECT_THAT(damage("__consumer_offsets-0"), HasSubstr("segment(__consumer_offsets-0)\n"));
 }
 
+TEST(WorkshopParserTest, AnAddedLoadCannotUseWhatIsRemoved) {
+    const std::string removal =
+        "topic old\nload schemas registry old\nat 1s remove topic old\n add load late ";
+
+    for (const std::string work : {"count orders writes old",
+                                   "source orders positions old rows ana",
+                                   "consume orders share q dead-letters old"})
+        EXPECT_THAT(printed_shop(removal + work), HasSubstr("old has been removed"));
+    EXPECT_THAT(printed_shop(removal + "produce orders fields id registry schemas"),
+                HasSubstr("schemas has been removed"));
+}
+
 TEST(WorkshopParserTest, RefusesWhatCannotRun) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"stage record", "did you mean 'records'?"},
