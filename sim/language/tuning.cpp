@@ -123,7 +123,8 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
     switch (option.audience) {
         case Audience::kafka_clients:
             return !std::holds_alternative<SessionLoad>(load.work) &&
-                   !std::holds_alternative<ResourceLoad>(load.work);
+                   !std::holds_alternative<ResourceLoad>(load.work) &&
+                   !std::holds_alternative<GuestLoad>(load.work);
         case Audience::producers:
             return is_producer;
         case Audience::writers:

@@ -85,6 +85,11 @@ TEST(WorkshopParserTest, AnAddedLoadCannotUseWhatIsRemoved) {
                 HasSubstr("schemas has been removed"));
 }
 
+TEST(WorkshopParserTest, AGuestHasNoOptionsToSet) {
+    EXPECT_THAT(printed_shop("guest till \"./till\"\nat 1s set till versions=2.1"),
+                HasSubstr("unexpected word 'till'"));
+}
+
 TEST(WorkshopParserTest, RefusesWhatCannotRun) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"stage record", "did you mean 'records'?"},
