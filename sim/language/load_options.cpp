@@ -33,7 +33,7 @@ struct CountField {
 struct TimeField {
     Duration* time;
     Duration low = {};
-    Duration high = Duration::seconds(3600);
+    Duration high = load_time_max;
 };
 
 // A producer has either a rate or a time between its records.

@@ -14,6 +14,9 @@
 
 namespace glasslog::sim {
 
+// Loads multiply their times, as by the size of a burst. This limit keeps that from overflowing.
+inline constexpr Duration load_time_max = Duration::seconds(3600);
+
 // These limits apply in load lines, too.
 inline constexpr std::int64_t rate_max = 100'000;
 inline constexpr std::int64_t record_bytes_max = 10'000'000;

@@ -53,7 +53,7 @@ Expected<void, InputError> take_source(TokenReader& line, const Scenario& above,
     while (!line.is_at_end()) {
         const std::string word = TRY(line.take_one_of({"keys", "every", "store-every", "later"}));
         if (word == "keys") load.keys = TRY(take_list(line, phrase("a key")));
-        if (word == "every") load.every = TRY(line.take_duration());
+        if (word == "every") load.every = TRY(take_load_time(line));
         if (word == "store-every") load.store_every = TRY(line.take_count(1));
         if (word == "later") load.starts_later = true;
     }

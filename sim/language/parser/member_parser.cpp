@@ -32,7 +32,7 @@ Expected<void, InputError> take_member_option(TokenReader& line,
     if (word == "commit") load.commit = TRY(line.take_one_of({"after", "before", "auto", "never"}));
     if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
     if (word == "batch") load.poll_records_max = TRY(line.take_count(1, poll_records_limit));
-    if (word == "work") load.work = TRY(line.take_duration());
+    if (word == "work") load.work = TRY(take_load_time(line));
     if (word == "session") load.session_timeout = TRY(line.take_timeout());
     if (word == "heartbeat") load.heartbeat_interval = TRY(line.take_timeout());
     if (word == "poll-interval") load.poll_interval_max = TRY(line.take_timeout());

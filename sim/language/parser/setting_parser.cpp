@@ -4,6 +4,7 @@
 #include "core/base/text/nearest_word.hpp"
 #include "core/config/advice.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/member_parser.hpp"
@@ -33,15 +34,6 @@ Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low
     if (!rate || *rate < low) return Unexpected{line.error(expected)};
     TRY(line.take_word(expected));
     return *rate;
-}
-
-Expected<Duration, InputError> take_interval(TokenReader& line) {
-    const Duration every = TRY(line.take_duration());
-    if (every >= every_min) return every;
-    return Unexpected{line.error_at(line.place(),
-                                    Wording::verbatim(fmt::format("every {}", every)),
-                                    phrase("at least %1", every_min),
-                                    phrase("each change waits for the previous one"))};
 }
 
 Expected<std::vector<std::string>, InputError> take_list(TokenReader& line) {
@@ -391,10 +383,10 @@ Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Sce
         const std::string word = TRY(line.take_one_of(words));
         if (word == "rate") load.rate_per_second = TRY(take_rate(line, 0));
         if (word == "rate") load.every.reset();
-        if (word == "every") load.every = TRY(take_interval(line));
+        if (word == "every") load.every = TRY(take_load_time(line, every_min));
         if (word == "size") load.size_bytes = TRY(line.take_count(1, record_bytes_max));
         if (word == "count") load.count = TRY(line.take_count(0));
-        if (word == "linger") load.linger = TRY(line.take_duration());
+        if (word == "linger") load.linger = TRY(take_load_time(line));
         if (word == "idempotent") load.is_idempotent = true;
         if (word == "keyed" || word == "key" || word == "keys") TRY(take_keys(line, word, load));
         if (word == "values") load.values = TRY(take_list(line));
@@ -455,10 +447,18 @@ Expected<void, InputError> take_load(TokenReader& line, const Scenario& above, L
     return take_tuning(tuning, load);
 }
 
+Expected<Duration, InputError> take_load_time(TokenReader& line, Duration low) {
+    const InputError outside = line.error(
+        phrase("a time from %1 to %2", duration_text(low), duration_text(load_time_max)));
+    const Duration time = TRY(line.take_duration());
+    if (time < low || time > load_time_max) return Unexpected{outside};
+    return time;
+}
+
 Expected<Duration, InputError> take_every(TokenReader& line, Duration every) {
     while (!line.is_at_end()) {
         TRY(line.take_one_of({"every"}));
-        every = TRY(take_interval(line));
+        every = TRY(take_load_time(line, every_min));
     }
     return every;
 }

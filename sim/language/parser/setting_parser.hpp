@@ -50,6 +50,9 @@ InputError cluster_lacks(const TokenReader& line,
 // Takes all that follows the name of a load.
 Expected<void, InputError> take_load(TokenReader& line, const Scenario& above, LoadSpec& load);
 
+// Takes a time of a load line, from `low` to load_time_max.
+Expected<Duration, InputError> take_load_time(TokenReader& line, Duration low = {});
+
 // Takes "every 2s", which says how often a load acts. Without it, the result is `every`.
 Expected<Duration, InputError> take_every(TokenReader& line, Duration every = Duration::seconds(1));
 

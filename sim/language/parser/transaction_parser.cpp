@@ -1,6 +1,7 @@
 #include "sim/language/parser/transaction_parser.hpp"
 
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/parser/setting_parser.hpp"
 
 #include <fmt/format.h>
 
@@ -31,7 +32,7 @@ Expected<void, InputError> take_transaction_option(TokenReader& line,
                                                    TransactionOptions& options) {
     if (word == "id") options.id = TRY(line.take_word(phrase("a transactional id")));
     if (word == "abort-every") options.abort_every = TRY(line.take_count(0));
-    if (word == "hold") options.hold = TRY(line.take_duration());
+    if (word == "hold") options.hold = TRY(take_load_time(line));
     if (word == "timeout") options.timeout = TRY(line.take_timeout());
     if (word == "keeps-epoch") options.keeps_epoch = true;
     return {};

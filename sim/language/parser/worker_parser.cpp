@@ -3,6 +3,7 @@
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
+#include "sim/language/parser/setting_parser.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <fmt/format.h>
@@ -30,7 +31,7 @@ Expected<WorkerLoad, InputError> take_worker_load(TokenReader& line, const Scena
         const std::string word = TRY(line.take_one_of(worker_words()));
         if (word == "from") load.from = TRY(line.take_one_of({"earliest", "latest"}));
         if (word == "batch") load.poll_records_max = TRY(line.take_count(1, poll_records_limit));
-        if (word == "work") load.work = TRY(line.take_duration());
+        if (word == "work") load.work = TRY(take_load_time(line));
         if (word == "poison") load.poison = TRY(line.take_count(0));
         if (word == "fail-every") load.fail_every = TRY(line.take_count(1));
         if (word == "reject-every") load.reject_every = TRY(line.take_count(1));

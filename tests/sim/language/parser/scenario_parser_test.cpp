@@ -282,7 +282,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{cluster + "chaos from 1s to 2s { crash 1/s ..1s } on controllers\n",
                 "chaos on controllers, but the cluster has no controllers"},
         Mistake{cluster + "load op voters\n", "a voters load without controllers"},
-        Mistake{quorum + "load o2 voters every 0ms\n", "at least 0.001s"},
+        Mistake{quorum + "load o2 voters every 0ms\n", "a time from 1ms to"},
         Mistake{cluster + "load m reassign every 1s\n", "a topic defined above"},
         Mistake{cluster + "load m reassign orders\nexpect reassigned(p1) > 1\n",
                 "a load that reassigns replicas: m"},

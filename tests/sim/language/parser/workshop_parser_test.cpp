@@ -85,6 +85,19 @@ TEST(WorkshopParserTest, AnAddedLoadCannotUseWhatIsRemoved) {
                 HasSubstr("schemas has been removed"));
 }
 
+TEST(WorkshopParserTest, TheTimesOfALoadAreAtMostAnHour) {
+    for (const std::string work : {"drift every",
+                                   "produce orders every",
+                                   "produce orders linger",
+                                   "produce orders transaction 1 hold",
+                                   "consume orders group g work",
+                                   "consume orders share q work",
+                                   "source orders rows ana every"}) {
+        EXPECT_THAT(printed_shop("load slow " + work + " 60min"), HasSubstr("load     slow"));
+        EXPECT_THAT(printed_shop("load slow " + work + " 61min"), HasSubstr("a time from"));
+    }
+}
+
 TEST(WorkshopParserTest, AGuestHasNoOptionsToSet) {
     EXPECT_THAT(printed_shop("guest till \"./till\"\nat 1s set till versions=2.1"),
                 HasSubstr("unexpected word 'till'"));
