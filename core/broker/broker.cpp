@@ -97,6 +97,8 @@ public:
         return service_ ? service_->image() : nullptr;
     }
 
+    std::optional<protocol::WireError> rejection() const { return rejection_; }
+
     std::vector<DirectoryHealth> directories() const {
         return disks_ ? disks_->directories() : std::vector<DirectoryHealth>();
     }
@@ -273,6 +275,7 @@ private:
 
     // Ends a node that cannot be a member of its cluster, during its start or later.
     void reject(protocol::WireError why) {
+        if (!is_stopping_) rejection_ = why;
         IoError error{.subject = config_.log_directory,
                       .detail = registration_failure(why, config_, opened_->meta.directory_id)};
         if (started_ || is_stopping_) return fail(std::move(error));
@@ -694,6 +697,7 @@ private:
     bool is_serving_ = false;
     bool is_clean_ = true;  // all reactors that have stopped closed their logs cleanly
     bool has_lost_disk_ = false;
+    std::optional<protocol::WireError> rejection_;
     UniqueFunction<void(IoError)> failed_;
     UniqueFunction<void(Expected<Started, IoError>)> started_;
     UniqueFunction<void()> stopped_;
@@ -731,6 +735,10 @@ zookeeper::kafka::Coordination* Broker::zookeeper_mode() {
 
 metadata::ImagePtr Broker::image() const {
     return life_->image();
+}
+
+std::optional<protocol::WireError> Broker::rejection() const {
+    return life_->rejection();
 }
 
 std::vector<DirectoryHealth> Broker::directories() const {

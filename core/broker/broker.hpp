@@ -26,6 +26,7 @@
 #include "core/zookeeper_mode/rules.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -107,6 +108,9 @@ public:
     // Returns the newest metadata on reactor 0, in either mode. It is null as long as both
     // metadata() and zookeeper_mode() are.
     std::shared_ptr<const metadata::Image> image() const;
+
+    // Called on reactor 0. Says why this node has failed, if it cannot be a member of its cluster.
+    std::optional<protocol::WireError> rejection() const;
 
     // Called on reactor 0. It is empty until the directories are open.
     std::vector<DirectoryHealth> directories() const;

@@ -2,7 +2,6 @@
 
 #include "core/base/check.hpp"
 #include "core/base/overloaded.hpp"
-#include "core/broker/cluster/registrar.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/metadata/driver/service.hpp"
@@ -390,16 +389,16 @@ bool ScenarioCluster::is_ended_by_rot(NodeId node, const IoError& error) {
 // The controller registers one process for each node.id (KIP-631), and a voter can find that the
 // leader lacks what only one of the two machines has confirmed. A copy runs the first release.
 bool ScenarioCluster::is_rejected_rightly(const std::string& name, const IoError& error) {
-    const broker::Config* const config = config_of(*world_.find_node(name));
-    if (config == nullptr) return false;
-    const auto is_rejected = [&](protocol::WireError why) {
-        return error.detail == broker::registration_failure(why, *config, Uuid());
-    };
+    using enum protocol::WireError;
+    const auto* const server =
+        dynamic_cast<BrokerProgram*>(world_.program(*world_.find_node(name)));
+    if (server == nullptr) return false;
+    const std::optional<protocol::WireError> why = server->rejection();
     const bool is_copy = name.ends_with(copy_suffix);
-    if (is_rejected(protocol::WireError::unsupported_version)) return is_copy || is_outdated(name);
+    if (why == unsupported_version) return is_copy || is_outdated(name);
     return (is_copy || has_running_copy(name)) &&
-           (is_rejected(protocol::WireError::duplicate_broker_registration) ||
-            is_rejected(protocol::WireError::request_timed_out) || is_of_quorum(error.subject));
+           (why == duplicate_broker_registration || why == request_timed_out ||
+            is_of_quorum(error.subject));
 }
 
 // True if the process ends with an error that its disk has returned. A running broker outlives all

@@ -51,6 +51,8 @@ public:
 
     zookeeper::kafka::Coordination* zookeeper_mode() { return broker_.zookeeper_mode(); }
 
+    std::optional<protocol::WireError> rejection() const { return broker_.rejection(); }
+
     // The settings with which the broker has started.
     const coordinator::Options& group_options() const { return group_options_; }
 
