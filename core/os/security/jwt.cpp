@@ -46,22 +46,23 @@ std::optional<WallTime> member_time(const json_t* object, const char* key) {
     return WallTime::from_milliseconds(static_cast<std::int64_t>(seconds * 1'000));
 }
 
-Expected<void, std::string> check_signature(std::string_view token,
-                                            const json_t* header,
-                                            const JwtKeys& keys) {
+Expected<void, JwtError> check_signature(std::string_view token,
+                                         const json_t* header,
+                                         const JwtKeys& keys) {
     const std::string algorithm = member_text(header, "alg");
     if (!algorithm.starts_with("RS") && !algorithm.starts_with("PS") &&
         !algorithm.starts_with("ES"))
-        return Unexpected{"it is not signed with RSA or ECDSA"};
+        return Unexpected{JwtError{"it is not signed with RSA or ECDSA"}};
     const std::string id = member_text(header, "kid");
     const auto key = id.empty() && keys.size() == 1 ? keys.begin() : keys.find(id);
-    if (key == keys.end()) return Unexpected{std::string(unknown_jwt_key)};
+    if (key == keys.end())
+        return Unexpected{JwtError{.reason = "its key is unknown", .is_key_unknown = true}};
     const Owned<cjose_jws_t, cjose_jws_release> signed_token(
         cjose_jws_import(token.data(), token.size(), nullptr));
     const bool is_valid =
         signed_token && cjose_jws_verify(signed_token.get(), key->second.get(), nullptr);
     ERR_clear_error();
-    if (!is_valid) return Unexpected{"its signature is wrong"};
+    if (!is_valid) return Unexpected{JwtError{"its signature is wrong"}};
     return {};
 }
 
@@ -92,35 +93,36 @@ Expected<JwtKeys, std::string> parse_jwt_keys(std::string_view text) {
     return keys;
 }
 
-Expected<JwtClaims, std::string> check_jwt(std::string_view token,
-                                           const JwtRules& rules,
-                                           const JwtKeys* keys,
-                                           WallTime now) {
+Expected<JwtClaims, JwtError> check_jwt(std::string_view token,
+                                        const JwtRules& rules,
+                                        const JwtKeys* keys,
+                                        WallTime now) {
     const std::size_t first = token.find('.');
     const std::size_t last = token.rfind('.');
-    if (std::ranges::count(token, '.') != 2) return Unexpected{"it is not a JWT"};
+    if (std::ranges::count(token, '.') != 2) return Unexpected{JwtError{"it is not a JWT"}};
     const JsonValue header = parse_jwt_part(token.substr(0, first));
     const JsonValue body = parse_jwt_part(token.substr(first + 1, last - first - 1));
     if (!json_is_object(header.get()) || !json_is_object(body.get()) ||
         json_object_get(header.get(), "crit") != nullptr)
-        return Unexpected{"it is not a JWT"};
+        return Unexpected{JwtError{"it is not a JWT"}};
     if (keys == nullptr) {
         if (member_text(header.get(), "alg") != "none" || !token.ends_with('.'))
-            return Unexpected{"this listener takes only tokens without a signature"};
+            return Unexpected{JwtError{"this listener takes only tokens without a signature"}};
     } else {
         TRY(check_signature(token, header.get(), *keys));
         if (!has_audience(json_object_get(body.get(), "aud"), rules))
-            return Unexpected{"its audience is not expected"};
+            return Unexpected{JwtError{"its audience is not expected"}};
         if (!rules.issuer.empty() && member_text(body.get(), "iss") != rules.issuer)
-            return Unexpected{"its issuer is not expected"};
-        if (!member_time(body.get(), "iat")) return Unexpected{"it has no time of issue"};
+            return Unexpected{JwtError{"its issuer is not expected"}};
+        if (!member_time(body.get(), "iat")) return Unexpected{JwtError{"it has no time of issue"}};
     }
     const std::optional<WallTime> end = member_time(body.get(), "exp");
-    if (!end || *end + rules.clock_skew <= now) return Unexpected{"it has expired, or has no end"};
+    if (!end || *end + rules.clock_skew <= now)
+        return Unexpected{JwtError{"it has expired, or has no end"}};
     if (member_time(body.get(), "nbf") > now + rules.clock_skew)
-        return Unexpected{"it is not valid yet"};
+        return Unexpected{JwtError{"it is not valid yet"}};
     std::string subject = member_text(body.get(), rules.subject_claim.c_str());
-    if (subject.empty()) return Unexpected{"it has no subject"};
+    if (subject.empty()) return Unexpected{JwtError{"it has no subject"}};
     return JwtClaims{std::move(subject), *end};
 }
 

@@ -38,13 +38,16 @@ struct JwtClaims {
     WallTime expires_at;
 };
 
-inline constexpr std::string_view unknown_jwt_key = "its key is unknown";
+struct JwtError {
+    std::string reason;
+    bool is_key_unknown = false;  // the issuer may have a newer set of keys
+};
 
 // keys: null to accept only tokens without a signature, for tests; their audience and issuer are
 // not checked. No error quotes the token.
-Expected<JwtClaims, std::string> check_jwt(std::string_view token,
-                                           const JwtRules& rules,
-                                           const JwtKeys* keys,
-                                           WallTime now);
+Expected<JwtClaims, JwtError> check_jwt(std::string_view token,
+                                        const JwtRules& rules,
+                                        const JwtKeys* keys,
+                                        WallTime now);
 
 }  // namespace glasslog::os

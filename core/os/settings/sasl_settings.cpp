@@ -124,8 +124,8 @@ Expected<void, InputError> read_bearer(broker::Properties& file,
         const auto keys = source ? source->keys() : nullptr;
         const auto claims = check_jwt(token, rules, keys.get(), now);
         if (claims) return broker::Identity{claims->subject, claims->expires_at};
-        if (claims.error() == unknown_jwt_key) source->refresh_soon();
-        return Unexpected{claims.error()};
+        if (claims.error().is_key_unknown) source->refresh_soon();
+        return Unexpected{claims.error().reason};
     };
     return {};
 }
