@@ -9,8 +9,15 @@
 namespace glasslog::gui::pace {
 namespace {
 
-// The trace cuts a key to this length, and then its hash is unknown.
-constexpr std::size_t traced_key_bytes_max = 64;
+// False if the text of the key may differ from its bytes, so that its hash is unknown. The trace
+// cuts long keys. The key of a real record is only a preview, such as hexadecimal digits, unless
+// the user has typed it in this window.
+bool has_exact_key(const Facts& facts, const RecordFacts& record) {
+    constexpr std::size_t traced_key_bytes_max = 64;
+    const std::string& key = record.content.key;
+    if (key.size() >= traced_key_bytes_max) return false;
+    return facts.timing != Timing::real || record.offered || key.empty();
+}
 
 std::string partition_choice(const Answer& a, const RecordId& id, const RecordFacts& record) {
     const Translator& tr = a.tr;
@@ -35,7 +42,8 @@ void add_way_in(Answer& a, const RecordId& id, const RecordFacts& record) {
         record.appended ? std::optional(record.appended->time) : std::nullopt;
     const std::optional<Instant> sent = record.offered ? record.offered : appended;
     if (record.producer != no_node) a.step(sent, tr("%1 sent it.", a.name(record.producer)));
-    if (record.partition_count > 0 && record.content.key.size() < traced_key_bytes_max)
+    if (record.partition_count == 1 ||
+        (record.partition_count > 1 && has_exact_key(a.facts, record)))
         a.step(sent, partition_choice(a, id, record));
     if (record.appended) {
         a.step(appended,

@@ -494,6 +494,19 @@ TEST(Director, NamesTheHashOfAKeyOnlyIfItHasChosenThePartition) {
     EXPECT_THAT(s.why(record_at(1)), HasSubstr("another partitioner"));
 }
 
+TEST(Director, HashesAKeyOnARealClusterOnlyIfTheWindowHasSentIt) {
+    Script s(3, Timing::real);
+    s.write(2'000, 0, "eva");
+    s.add(2'100, b1, Script::batch(1));
+    s.add(2'100, b1, kinds::RecordStored{"orders", p0, Offset(1), first_epoch, "00 2a", "pizza"});
+
+    s.until_end(b1, 2);
+
+    EXPECT_THAT(s.why(record_at(0)), HasSubstr("hash(eva) mod 3 = 0"));
+    EXPECT_THAT(s.why(record_at(1)), HasSubstr("added it to the end of its log"));
+    EXPECT_THAT(s.why(record_at(1)), testing::Not(HasSubstr("hash")));
+}
+
 TEST(Director, ExplainsEveryKindOfSubject) {
     using enum Subject::Kind;
     Script s;
