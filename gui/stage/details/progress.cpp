@@ -38,7 +38,8 @@ private:
                           kinds::CommitAnswered,
                           kinds::PartitionsChanged,
                           kinds::NodeCrashed,
-                          kinds::NodeStopped>;
+                          kinds::NodeStopped,
+                          kinds::NodeRemoved>;
     using Position = std::pair<PartitionName, Offset>;
 
     struct Occasion {
@@ -115,6 +116,13 @@ private:
 
     void on(const Occasion& at, const kinds::NodeStopped& /*k*/) { end_process(at.node.node.id); }
 
+    // What a group has done outlasts its last reader for as long as the stage knows that node.
+    void on(const Occasion& at, const kinds::NodeRemoved& /*k*/) {
+        readers_.erase(at.node.node.id);
+        std::erase_if(coverages_,
+                      [&](const auto& one) { return at.facts.node(one.second.reader) == nullptr; });
+    }
+
     void end_process(NodeId node);
     void note_work(const Occasion& at, const std::string& group, const Position& position);
     bool is_skipped(const Coverage& coverage, const Position& position) const;
@@ -160,8 +168,9 @@ void ProgressAnnotator::on(const Occasion& at, const kinds::RecordConsumed& k) {
 void ProgressAnnotator::on(const Occasion& /*at*/, const kinds::OffsetCommitted& k) {
     const auto coverage = coverages_.find({k.group, partition_in(k)});
     if (coverage == coverages_.end() || !is_sound(k.offset)) return;
-    if (k.offset < std::exchange(coverage->second.committed, k.offset))
-        readers_[coverage->second.reader].rewound = k.offset;
+    const bool is_rewound = k.offset < std::exchange(coverage->second.committed, k.offset);
+    const auto reader = readers_.find(coverage->second.reader);
+    if (is_rewound && reader != readers_.end()) reader->second.rewound = k.offset;
 }
 
 void ProgressAnnotator::end_process(NodeId node) {
@@ -311,8 +320,9 @@ bool ProgressAnnotator::is_skipped(const Coverage& coverage, const Position& pos
     const Offset offset = position.second;
     const bool is_passed =
         offset < coverage.committed || coverage.times.upper_bound(offset) != coverage.times.end();
-    return is_passed && offset >= coverage.start && !coverage.times.contains(offset) &&
-           !readers_.at(coverage.reader).pending.contains(position);
+    const auto reader = readers_.find(coverage.reader);
+    const bool is_pending = reader != readers_.end() && reader->second.pending.contains(position);
+    return is_passed && offset >= coverage.start && !coverage.times.contains(offset) && !is_pending;
 }
 
 void cover_with_span(std::vector<Span>& spans, Offset offset, const Caption& caption) {
