@@ -144,6 +144,15 @@ Caption task_of(const StageGroup& group, const StageConsumer& member, const Stag
                                    : phrase("reads partitions %1", list)};
 }
 
+// Most names of brokers say what they are. One that is called Kafka stands for all of it, until the
+// course has explained brokers. The English name decides, so that all languages show the same.
+bool needs_kind(const Cast& cast, const StageNode& broker) {
+    const auto actor = cast.actors.find(broker.name);
+    if (actor == cast.actors.end()) return false;
+    const std::string& name = actor->second.name.en;
+    return name != "Kafka" && !name.starts_with("Broker");
+}
+
 }  // namespace
 
 Portrait portrait_of(const Script& script, const StageProducer& producer) {
@@ -192,9 +201,7 @@ Portrait portrait_of(const Script& script, const BrokerPlan& card) {
     const StageNode& node = broker.node;
     Portrait portrait = annotated(model, {&node});
     std::vector<Caption>& states = portrait.states;
-    // A broker that is called Kafka stands for all of it, until the course has explained brokers.
-    if (portrait.kind.pattern.empty() && model.cast.actors.contains(node.name) &&
-        script.name_of(node.name) != "Kafka" && !script.name_of(node.name).starts_with("Broker"))
+    if (portrait.kind.pattern.empty() && needs_kind(model.cast, node))
         portrait.kind = phrase("broker");
     if (script.has_one_log_each() && !card.rows.empty())
         states.insert(states.begin() + 1, role_caption(script, broker, card.rows.front()));
