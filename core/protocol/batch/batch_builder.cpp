@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/base/encoding/crc32c.hpp"
 #include "core/base/encoding/varint.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 
 #include <algorithm>
 
@@ -80,18 +81,18 @@ Bytes BatchBuilder::build() {
     std::uint8_t* head = bytes_.data();
     CHECK(bytes_.size() <= INT32_MAX);
     store_be(head, options_.base_offset.value());
-    store_be(head + 8, static_cast<std::int32_t>(bytes_.size() - batch_length_end));
-    store_be(head + 12, options_.leader_epoch.value());
-    store_be(head + 16, batch_magic);
-    store_be(head + 21, attributes_of(options_));
-    store_be(head + 23, count_ - 1);
-    store_be(head + 27, base_timestamp_);
-    store_be(head + 35, max_timestamp_);
-    store_be(head + 43, options_.producer_id.value());
-    store_be(head + 51, options_.producer_epoch.value());
-    store_be(head + 53, options_.base_sequence.value());
-    store_be(head + 57, count_);
-    store_be(head + 17, crc32c(ByteView(bytes_).subspan(batch_crc_begin)));
+    store_be(head + batch_length_at, static_cast<std::int32_t>(bytes_.size() - batch_length_end));
+    store_be(head + batch_leader_epoch_at, options_.leader_epoch.value());
+    store_be(head + batch_magic_at, batch_magic);
+    store_be(head + batch_attributes_at, attributes_of(options_));
+    store_be(head + batch_last_offset_delta_at, count_ - 1);
+    store_be(head + batch_base_timestamp_at, base_timestamp_);
+    store_be(head + batch_max_timestamp_at, max_timestamp_);
+    store_be(head + batch_producer_id_at, options_.producer_id.value());
+    store_be(head + batch_producer_epoch_at, options_.producer_epoch.value());
+    store_be(head + batch_base_sequence_at, options_.base_sequence.value());
+    store_be(head + batch_record_count_at, count_);
+    store_be(head + batch_crc_at, crc32c(ByteView(bytes_).subspan(batch_crc_begin)));
     Bytes batch = Bytes::from(std::move(bytes_));
     *this = BatchBuilder(options_);
     return batch;

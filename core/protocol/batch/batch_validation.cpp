@@ -1,5 +1,7 @@
 #include "core/protocol/batch/batch_validation.hpp"
 
+#include "core/protocol/batch/header_fields.hpp"
+
 namespace glasslog::protocol {
 namespace {
 
@@ -10,12 +12,11 @@ enum class Next : std::uint8_t { nothing, batch, old_format, corrupt };
 
 Next look(ByteView bytes) {
     constexpr std::int32_t oldest_length_min = 14;
-    constexpr std::size_t magic_at = 16;
     if (bytes.size() < batch_length_end) return Next::nothing;
-    const auto length = load_be<std::int32_t>(bytes.data() + 8);
+    const auto length = load_be<std::int32_t>(bytes.data() + batch_length_at);
     if (length < oldest_length_min) return Next::corrupt;
-    if (bytes.size() <= magic_at) return Next::nothing;
-    const auto magic = static_cast<std::int8_t>(bytes[magic_at]);
+    if (bytes.size() <= batch_magic_at) return Next::nothing;
+    const auto magic = static_cast<std::int8_t>(bytes[batch_magic_at]);
     if (magic < 0 || magic > batch_magic) return Next::corrupt;
     if (bytes.size() - batch_length_end < static_cast<std::size_t>(length)) return Next::nothing;
     return magic == batch_magic ? Next::batch : Next::old_format;

@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/base/encoding/crc32c.hpp"
 #include "core/base/encoding/varint.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 
 #include <algorithm>
 
@@ -80,16 +81,16 @@ Bytes assigned_start(const BatchView& batch, const BatchAssignment& assignment, 
     std::uint8_t* const copy = owner.get();
     std::copy_n(batch.bytes().data(), size, copy);
     store_be(copy, assignment.base_offset.value());
-    store_be(copy + 12, assignment.leader_epoch.value());
+    store_be(copy + batch_leader_epoch_at, assignment.leader_epoch.value());
     if (batch.timestamp_type() != assignment.timestamp_type ||
         batch.max_timestamp() != assignment.max_timestamp) {
         const bool is_appended = assignment.timestamp_type == TimestampType::log_append_time;
         const int others = batch.attributes() & ~log_append_time_bit;
-        store_be(copy + 21,
+        store_be(copy + batch_attributes_at,
                  static_cast<std::int16_t>(others | (is_appended ? log_append_time_bit : 0)));
-        store_be(copy + 35, assignment.max_timestamp);
+        store_be(copy + batch_max_timestamp_at, assignment.max_timestamp);
         const std::uint32_t of_header = crc32c({copy + batch_crc_begin, copy + batch_header_size});
-        store_be(copy + 17, crc32c(batch.record_bytes(), of_header));
+        store_be(copy + batch_crc_at, crc32c(batch.record_bytes(), of_header));
     }
     return Bytes::sharing(std::move(owner), {copy, size});
 }
@@ -110,11 +111,11 @@ std::string_view name(BatchFault fault) {
 
 Expected<BatchView, BatchFault> BatchView::read(ByteView bytes) {
     if (bytes.size() < batch_length_end) return Unexpected{BatchFault::incomplete};
-    const auto length = load_be<std::int32_t>(bytes.data() + 8);
+    const auto length = load_be<std::int32_t>(bytes.data() + batch_length_at);
     constexpr auto length_min = static_cast<std::int32_t>(batch_header_size - batch_length_end);
     if (length < length_min) return Unexpected{BatchFault::length};
     if (bytes.size() < magic_end) return Unexpected{BatchFault::incomplete};
-    if (load_be<std::int8_t>(bytes.data() + 16) != batch_magic)
+    if (load_be<std::int8_t>(bytes.data() + batch_magic_at) != batch_magic)
         return Unexpected{BatchFault::magic};
     const std::size_t size = batch_length_end + static_cast<std::size_t>(length);
     if (bytes.size() < size) return Unexpected{BatchFault::incomplete};
@@ -145,8 +146,8 @@ bool BatchView::is_crc_right() const {
 BatchExtent extent_of(ByteView header) {
     CHECK(header.size() >= batch_header_size);
     const Offset base(load_be<std::int64_t>(header.data()));
-    return {batch_length_end + load_be<std::uint32_t>(header.data() + 8),
-            base + load_be<std::int32_t>(header.data() + 23) + 1};
+    return {batch_length_end + load_be<std::uint32_t>(header.data() + batch_length_at),
+            base + load_be<std::int32_t>(header.data() + batch_last_offset_delta_at) + 1};
 }
 
 bool HeaderIterator::next(HeaderView& header) {

@@ -2,6 +2,7 @@
 
 #include "core/base/encoding/crc32c.hpp"
 #include "core/base/encoding/varint.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 
 #include <algorithm>
 
@@ -66,12 +67,15 @@ std::vector<std::uint8_t> rewritten_batch(const protocol::BatchView& batch,
         out.resize(header.size());
         out.insert(out.end(), packed.view().begin(), packed.view().end());
     }
-    store_be(out.data() + 8, static_cast<std::int32_t>(out.size() - protocol::batch_length_end));
-    store_be(out.data() + 21, static_cast<std::int16_t>(attributes));
-    store_be(out.data() + 27, base_timestamp);
-    store_be(out.data() + 35, max_timestamp);
-    store_be(out.data() + 57, static_cast<std::int32_t>(records.size()));
-    store_be(out.data() + 17, crc32c(ByteView(out).subspan(protocol::batch_crc_begin)));
+    store_be(out.data() + protocol::batch_length_at,
+             static_cast<std::int32_t>(out.size() - protocol::batch_length_end));
+    store_be(out.data() + protocol::batch_attributes_at, static_cast<std::int16_t>(attributes));
+    store_be(out.data() + protocol::batch_base_timestamp_at, base_timestamp);
+    store_be(out.data() + protocol::batch_max_timestamp_at, max_timestamp);
+    store_be(out.data() + protocol::batch_record_count_at,
+             static_cast<std::int32_t>(records.size()));
+    store_be(out.data() + protocol::batch_crc_at,
+             crc32c(ByteView(out).subspan(protocol::batch_crc_begin)));
     return out;
 }
 

@@ -1,5 +1,7 @@
 #include "core/storage/integrity/repair_job.hpp"
 
+#include "core/protocol/batch/header_fields.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -76,14 +78,14 @@ void RepairJob::scan() {
 
 // One flipped bit leaves either the CRC of a batch as it was, or all that the CRC covers.
 bool RepairJob::resembles_suspect(const protocol::BatchView& batch) const {
-    constexpr std::size_t crc_at = 17;
     const std::size_t size = std::min(suspect_.size(), batch.size());
     if (size < protocol::batch_header_size) return false;
     const auto is_equal = [&](std::size_t begin, std::size_t end) {
         return std::ranges::equal(suspect_.view().subspan(begin, end - begin),
                                   batch.bytes().subspan(begin, end - begin));
     };
-    return is_equal(crc_at, protocol::batch_crc_begin) || is_equal(protocol::batch_crc_begin, size);
+    return is_equal(protocol::batch_crc_at, protocol::batch_crc_begin) ||
+           is_equal(protocol::batch_crc_begin, size);
 }
 
 // Replicas compact at different times, so a batch with the right offsets can have other records

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/log/elapsed.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/storage/integrity/report.hpp"
 #include "core/storage/partition_log/state.hpp"
@@ -304,8 +305,6 @@ void PartitionLog::State::write_seal(SealFile::Durability durability, Action the
 }
 
 PartitionLog::State::Written PartitionLog::State::written_of(const AppendRequest& request) const {
-    constexpr std::size_t crc_at = 17;
-    constexpr std::size_t record_count_at = 57;
     Written written;
     if (!runtime_.trace.wants(runtime::TraceLevel::state)) return written;
     std::size_t at = 0;
@@ -319,9 +318,10 @@ PartitionLog::State::Written PartitionLog::State::written_of(const AppendRequest
              .last = facts.last_offset,
              .leader_epoch = facts.leader_epoch,
              .bytes = facts.size_bytes,
-             .records = load_be<std::int32_t>(batch.subspan(record_count_at, 4).data()),
+             .records =
+                 load_be<std::int32_t>(batch.subspan(protocol::batch_record_count_at, 4).data()),
              .is_control = facts.is_control,
-             .crc = load_be<std::uint32_t>(batch.subspan(crc_at, 4).data())});
+             .crc = load_be<std::uint32_t>(batch.subspan(protocol::batch_crc_at, 4).data())});
         at += facts.size_bytes;
     }
     return written;

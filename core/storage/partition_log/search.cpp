@@ -1,6 +1,7 @@
 #include "core/storage/partition_log/search.hpp"
 
 #include "core/base/check.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/storage/partition_log/state.hpp"
@@ -205,7 +206,7 @@ private:
         needed_ = protocol::batch_header_size;
         const ByteView rest = chunk.view().subspan(at);
         if (rest.size() >= protocol::batch_length_end) {
-            const auto length = load_be<std::int32_t>(rest.data() + 8);
+            const auto length = load_be<std::int32_t>(rest.data() + protocol::batch_length_at);
             needed_ = protocol::batch_length_end + static_cast<std::size_t>(std::max(length, 0));
         }
         if (located_.position + needed_ > located_.end && !rest.empty())

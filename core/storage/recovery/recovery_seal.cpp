@@ -1,6 +1,7 @@
 // This part of RecoveryJob compares the folder with its seal (integrity/seal.hpp), tells damage
 // from a torn tail, and keeps the seal true while files change.
 
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
@@ -29,13 +30,12 @@ bool has_outgrown(const auto& last_found, const SegmentClaim& closed) {
 
 // True if `bytes` contain the header of a batch whose base offset is plausible after `end`.
 bool has_later_header(ByteView bytes, Offset end) {
-    constexpr std::size_t magic_at = 16;
-    constexpr std::size_t record_count_at = 57;
     for (std::size_t at = 1; at + protocol::batch_header_size <= bytes.size(); ++at) {
-        if (bytes[at + magic_at] != protocol::batch_magic) continue;
+        if (bytes[at + protocol::batch_magic_at] != protocol::batch_magic) continue;
         const Offset base(load_be<std::int64_t>(&bytes[at]));
         const auto batch = protocol::BatchView::read(bytes.subspan(at));
-        const bool has_records = load_be<std::int32_t>(&bytes[at + record_count_at]) > 0;
+        const bool has_records =
+            load_be<std::int32_t>(&bytes[at + protocol::batch_record_count_at]) > 0;
         if (base > end && base - end <= INT32_MAX && has_records &&
             (!batch || batch->is_crc_right()))
             return true;

@@ -3,6 +3,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/uuid.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/set_aside.hpp"
@@ -16,8 +17,6 @@
 namespace glasslog::storage {
 
 namespace {
-
-constexpr std::size_t max_timestamp_at = 35;  // in the header of a batch
 
 log::EpochCache preceded_by(const log::EpochCache& epochs, const log::BatchFacts& first) {
     log::EpochCache all;
@@ -115,8 +114,8 @@ Step RecoveryJob::tail_opened(const Completion& completion) {
         return ask(ReadFile{active_slot, 0, protocol::batch_header_size}, Phase::tail_first_header);
     const ByteView header = completion.bytes.view();
     if (header.size() == protocol::batch_header_size) {
-        segment_.first_timestamp =
-            WallTime::from_milliseconds(load_be<std::int64_t>(header.data() + max_timestamp_at));
+        segment_.first_timestamp = WallTime::from_milliseconds(
+            load_be<std::int64_t>(header.data() + protocol::batch_max_timestamp_at));
     }
     const std::uint64_t begin = indexes_->offsets().lookup(producers_end_);
     scanner_.emplace(begin,

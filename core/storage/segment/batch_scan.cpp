@@ -1,5 +1,6 @@
 #include "core/storage/segment/batch_scan.hpp"
 
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/job.hpp"
 
@@ -26,7 +27,7 @@ ScanResult BatchScanner::next() {
 
     const auto batch = BatchView::read(held);
     if (!batch && batch.error() == BatchFault::incomplete) {
-        const auto length = load_be<std::int32_t>(held.data() + 8);
+        const auto length = load_be<std::int32_t>(held.data() + protocol::batch_length_at);
         const auto size = static_cast<std::uint64_t>(length) + protocol::batch_length_end;
         // The length may be garbage from a torn write. It is compared with the file first, so that
         // the scan does not buffer the rest of the segment for a batch that cannot be complete.
