@@ -51,13 +51,8 @@ const FileKind* kind_of_file(const DiskImage& disk, const std::string& path) {
 }
 
 bool has_damaged_pair(const DiskImage& disk) {
-    const auto is_damaged = [&disk](const std::string& path) {
-        return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-            return wound.path == path && disk.is_open(wound);
-        });
-    };
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        return disk.is_open(wound) && is_damaged(wound.path + std::string(storage::copy_suffix));
+    return has_open_wound(disk, [&disk](const std::string& path) {
+        return has_open_wound(disk, path + std::string(storage::copy_suffix));
     });
 }
 

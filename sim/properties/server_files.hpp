@@ -6,6 +6,8 @@
 #include "sim/faults/file_kinds.hpp"
 #include "sim/world/disk/disk_image.hpp"
 
+#include <algorithm>
+#include <concepts>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +23,17 @@ bool is_of_kind(const DiskImage& disk, const std::string& path, const FileKind& 
 
 // Returns the kind that is no group, or null.
 const FileKind* kind_of_file(const DiskImage& disk, const std::string& path);
+
+// True while a fault has left its damage in a file whose path passes the test.
+bool has_open_wound(const DiskImage& disk, const std::predicate<std::string> auto& is_wanted) {
+    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return is_wanted(wound.path) && disk.is_open(wound);
+    });
+}
+
+inline bool has_open_wound(const DiskImage& disk, const std::string& path) {
+    return has_open_wound(disk, [&path](const std::string& other) { return other == path; });
+}
 
 // True if both a file and its checked copy are damaged, so that the server may refuse to start.
 bool has_damaged_pair(const DiskImage& disk);

@@ -130,12 +130,6 @@ bool is_outdated_pair(const DiskImage& disk, const Wound& wound) {
            as_text(storage::encode_checked_copy(file->view()).view()) == as_text(copy->view());
 }
 
-bool has_open_wound(const DiskImage& disk, const std::string& path) {
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        return wound.path == path && disk.is_open(wound);
-    });
-}
-
 // True if the wound has taken the last records of a voter, without changing any others.
 bool shortens_quorum_log(const DiskImage& disk, const Wound& wound) {
     const auto partition = partition_in_path(wound.path);

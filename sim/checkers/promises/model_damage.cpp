@@ -63,9 +63,7 @@ bool has_damaged_file(const DiskImage& disk,
                       const TopicPartition& partition,
                       std::string_view name) {
     const std::string ending = fmt::format("/{}/{}", partition.text(), name);
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        return wound.path.ends_with(ending) && disk.is_open(wound);
-    });
+    return has_open_wound(disk, [&](const std::string& path) { return path.ends_with(ending); });
 }
 
 }  // namespace

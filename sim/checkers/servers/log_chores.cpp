@@ -128,7 +128,7 @@ void list_compaction(const KeptReplica& kept, std::vector<Chore>& into) {
     }
     // After a restart, a checkpoint from before a truncation would call new records compacted.
     const Offset saved =
-        checkpointed("cleaner", kept.mirror.replica(), kept.server.world.disk(kept.server.node));
+        saved_offset(kept.server.world.disk(kept.server.node), "cleaner", kept.mirror.replica());
     if (saved == clean_end) return;
     const std::string what = fmt::format("the saved checkpoint of the cleaner stays at {}", saved);
     into.push_back(kept.chore(property::logs_saved, backoff, what));
@@ -152,11 +152,11 @@ void list_saving(const KeptReplica& kept, std::vector<Chore>& into) {
                   stored.log_end(),
                   chore_delay(kept.settings.flush_ms));
     add_if_behind("the saved log start",
-                  checkpointed("log-start", kept.mirror.replica(), disk),
+                  saved_offset(disk, "log-start", kept.mirror.replica()),
                   kept.state().log_start,
                   kept.config.get(settings::log_flush_start_offset_checkpoint_interval));
     add_if_behind("the saved high watermark",
-                  checkpointed("replication", kept.mirror.replica(), disk),
+                  saved_offset(disk, "replication", kept.mirror.replica()),
                   kept.state().high_watermark,
                   kept.config.get(settings::replica_high_watermark_checkpoint_interval));
 }

@@ -1,7 +1,6 @@
 #include "sim/checkers/servers/recovered_state.hpp"
 
 #include "core/coordinator/record_bytes.hpp"
-#include "core/storage/checkpoints.hpp"
 #include "sim/properties/server_files.hpp"
 #include "sim/properties/storage.hpp"
 
@@ -193,15 +192,11 @@ Complaint judge_index_files(std::span<const FileSegment> segments, const DiskIma
 
 }  // namespace
 
-Offset checkpointed(std::string_view kind,
-                    const replication::Replica& replica,
-                    const DiskImage& disk) {
-    const std::string& folder = replica.log().directory();
-    const auto text = disk.contents(
-        fmt::format("{}/{}-offset-checkpoint", folder.substr(0, folder.rfind('/')), kind));
-    if (!text) return Offset(0);
-    const auto offsets = storage::decode_offset_checkpoint(text->view());
-    return offsets && offsets->contains(replica.name()) ? offsets->at(replica.name()) : Offset(0);
+Offset saved_offset(const DiskImage& disk,
+                    std::string_view kind,
+                    const replication::Replica& replica) {
+    const storage::PartitionName& name = replica.name();
+    return sim::saved_offset(disk, kind, {name.topic, name.index}, replica.id().topic);
 }
 
 std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
@@ -215,10 +210,9 @@ std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::strin
 }
 
 bool has_damaged_records(const DiskImage& disk, const std::string& partition) {
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        const auto name = partition_in_path(wound.path);
-        return name && name->text() == partition && disk.is_open(wound) &&
-               holds_records(disk, wound.path);
+    return has_open_wound(disk, [&](const std::string& path) {
+        const auto name = partition_in_path(path);
+        return name && name->text() == partition && holds_records(disk, path);
     });
 }
 
@@ -259,7 +253,7 @@ Complaint judge_checkpoints(const replication::Replica& replica,
                            state.high_watermark,
                            past.high_watermark);
     if (state.log_end == Offset(0)) return std::nullopt;  // a new log inherits nothing
-    const Offset start = checkpointed("log-start", replica, disk);
+    const Offset start = saved_offset(disk, "log-start", replica);
     // A follower can be sent back below its log start, like in Kafka's truncateFullyAndStartAt. If
     // it crashes meanwhile, recovery completes that restart, and then lowers the saved start.
     const std::string marker = fmt::format("{}/{:020}{}",
@@ -270,7 +264,7 @@ Complaint judge_checkpoints(const replication::Replica& replica,
         state.log_start == state.log_end && std::ranges::count(markers, marker) > 0;
     if (state.log_start < std::min(start, past.log_start) && !is_sent_back)
         return fmt::format("the log start is {}, but {} was saved", state.log_start, start);
-    const Offset committed = checkpointed("replication", replica, disk);
+    const Offset committed = saved_offset(disk, "replication", replica);
     if (state.high_watermark >= std::min({committed, state.log_end, past.high_watermark}))
         return std::nullopt;
     return fmt::format("the high watermark is {}, but {} was saved",

@@ -36,11 +36,10 @@ Complaint judge_recovery(const ReplicaMirror& mirror,
                          const PartitionPast& past,
                          const DiskImage& disk);
 
-// Returns the replica's offset in a checkpoint file of its directory, or 0 without one. `kind`
-// begins the name of the file: "log-start".
-Offset checkpointed(std::string_view kind,
-                    const replication::Replica& replica,
-                    const DiskImage& disk);
+// Like the function in log_files.hpp, for the partition of this replica.
+Offset saved_offset(const DiskImage& disk,
+                    std::string_view kind,
+                    const replication::Replica& replica);
 
 // Returns the paths of the files that mark an interrupted restart of a log.
 std::vector<std::string> restart_markers(const DiskImage& disk);

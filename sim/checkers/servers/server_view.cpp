@@ -20,9 +20,9 @@ constexpr std::size_t arrived_count_max = 4096;
 // What a replica knows differs from what it has written while one of its files is damaged, or a
 // checkpoint. Its responses must be right nevertheless.
 bool awaits_repair(const DiskImage& disk, const ReplicaMirror& mirror) {
-    return std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
-        const auto partition = partition_in_path(wound.path);
-        return disk.is_open(wound) && (!partition || partition->text() == mirror.name());
+    return has_open_wound(disk, [&](const std::string& path) {
+        const auto partition = partition_in_path(path);
+        return !partition || partition->text() == mirror.name();
     });
 }
 
