@@ -95,26 +95,26 @@ void TransactionHistory::received(const Receipt& receipt) {
     if (!transaction->isolated_reader.empty()) return;
     transaction->isolated_reader = receipt.consumer;
     check_aborted(receipt.producer, *transaction);
-    std::optional<WrongRead>& first = clients_.at(receipt.producer).precommitted_read;
-    if (transaction->outcome != TransactionOutcome::open || first) return;
-    first = WrongRead{{fmt::format("{} received record {} of {} before a commit was requested",
-                                   receipt.consumer,
-                                   receipt.number,
-                                   receipt.producer),
-                       {.client = receipt.consumer}},
-                      transaction->first};
+    if (transaction->outcome != TransactionOutcome::open) return;
+    clients_.at(receipt.producer).precommitted_read =
+        WrongRead{{fmt::format("{} received record {} of {} before a commit was requested",
+                               receipt.consumer,
+                               receipt.number,
+                               receipt.producer),
+                   {.client = receipt.consumer}},
+                  transaction->first};
 }
 
 void TransactionHistory::check_aborted(const std::string& name,
                                        const ClientTransaction& transaction) {
     if (transaction.outcome != TransactionOutcome::aborted) return;
-    std::optional<WrongRead>& first = clients_.at(name).aborted_read;
-    if (transaction.isolated_reader.empty() || first) return;
-    first = WrongRead{{fmt::format("{} is aborted, but {} received it with read_committed",
-                                   transaction_text(name, transaction),
-                                   transaction.isolated_reader),
-                       {.client = transaction.isolated_reader}},
-                      transaction.first};
+    if (transaction.isolated_reader.empty()) return;
+    clients_.at(name).aborted_read =
+        WrongRead{{fmt::format("{} is aborted, but {} received it with read_committed",
+                               transaction_text(name, transaction),
+                               transaction.isolated_reader),
+                   {.client = transaction.isolated_reader}},
+                  transaction.first};
 }
 
 void TransactionHistory::excuse(const std::string& transactional_id, const std::string& reason) {

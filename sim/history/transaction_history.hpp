@@ -72,7 +72,8 @@ struct TransactionalClient {
     // Why Kafka does not promise that its transactions are atomic; empty if it does.
     std::string excuse;
 
-    // The first of its transactions that violates "no-precommitted-read" or "no-aborted-read".
+    // The latest violations of "no-precommitted-read" and "no-aborted-read". Each can have its own
+    // excuse, so the checkers judge them after every entry of the history.
     std::optional<WrongRead> precommitted_read;
     std::optional<WrongRead> aborted_read;
 };

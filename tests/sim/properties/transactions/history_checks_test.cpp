@@ -159,6 +159,22 @@ TEST_F(HistoryChecksTest, AReadProvesACommit) {
     EXPECT_THAT(broken(), ElementsAre("all-or-nothing"));
 }
 
+TEST_F(HistoryChecksTest, AnExcusedReadHidesNoLaterOne) {
+    TransactionHistory& transactions = history_.transactions();
+    const auto read_before_abort = [&](std::int64_t number) {
+        transactions.produced("p", number);
+        transactions.received({"c", true, "p", number});
+        transactions.initializing("p");
+    };
+    transactions.set_stale_requests("p", true);
+    read_before_abort(0);
+    EXPECT_THAT(broken(), IsEmpty());
+
+    read_before_abort(1);
+
+    EXPECT_THAT(broken(), ElementsAre("no-precommitted-read", "no-aborted-read"));
+}
+
 TEST_F(HistoryChecksTest, OnlyReadUncommittedMayReceiveAnAbortedRecord) {
     read({"transaction p 0 2 aborted", "consumed dirty in 0 0 p/0 "});
     EXPECT_THAT(broken(), IsEmpty());
