@@ -126,7 +126,7 @@ void GroupChecks::see_deletion(NodeId node, const trace::kinds::OffsetCommitted&
     const CoordinatorView& view = groups_.view_at(node, deletion.group);
     if (&view != &group.newest()) return;
     const Duration retention =
-        groups_.are_clocks_exact()
+        groups_.are_clocks_exact(group.offsets_partition)
             ? groups_.brokers().group_limits(node, deletion.group).offsets_retention
             : Duration();
     auto evidence = offset_has_expired(view, partition->second, retention, promises_.now());

@@ -77,7 +77,7 @@ ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
     const TopicFate& fate = promises.of_topic(topic);
     ShareHistory::Letters letters{
         .are_complete = spec != nullptr && !fate.may_be_deleted && !fate.has_compacted,
-        .are_clocks_exact = conditions_.group_history().are_clocks_exact(),
+        .are_clocks_exact = conditions_.group_history().are_all_clocks_exact(),
         .loss = promises.topic_damage(topic)};
     for (std::int32_t i = 0; spec != nullptr && i < spec->partitions; ++i) {
         const std::string name = TopicPartition{topic, PartitionIndex(i)}.text();

@@ -128,7 +128,8 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
             const auto open = states_.find(e.transactional_id);
             if (open == states_.end() || e.reason != coordinator::transaction::Cause::timed_out)
                 return;
-            const WallTime time = conditions_.group_history().are_clocks_exact()
+            const TopicPartition& log = coordinator_logs_.at(open->first);
+            const WallTime time = conditions_.group_history().are_clocks_exact(log)
                                       ? WallTime::from_milliseconds(wall_ms(world_.now()))
                                       : open->second.started;
             timeouts_[open->first] = {{e.producer_id, e.producer_epoch}, time};
@@ -190,7 +191,7 @@ void TransactionChecks::see_states(const Partition& log, const CommittedBatch& b
         const bool has_timed_out =
             next != nullptr && next->phase == coordinator::transaction::Phase::prepare_abort &&
             aborted == next->producer && (time == earlier.started || time == next->updated);
-        const bool are_clocks_exact = conditions_.group_history().are_clocks_exact();
+        const bool are_clocks_exact = conditions_.group_history().are_clocks_exact(log.name);
         note_of_coordinator(property::transaction_state_follows,
                             log,
                             state_follows({id, earlier, next, has_timed_out, are_clocks_exact}));

@@ -4,7 +4,6 @@
 #include "core/base/internal_topics.hpp"
 #include "core/timeline/snapshot/group_picture.hpp"
 #include "core/trace/kinds/transaction.hpp"
-#include "sim/faults/fault_kind.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -13,11 +12,6 @@ namespace glasslog::sim {
 namespace {
 
 namespace kinds = trace::kinds;
-
-bool is_clock_fault(const kinds::FaultInjected& fault) {
-    const FaultKind* const kind = find_fault_kind(fault.name);
-    return kind != nullptr && kind->part == FaultPart::clock;
-}
 
 void mix_topics(GroupRecord& group, const std::string& topic) {
     for (auto& [name, partition] : group.partitions) {
@@ -101,8 +95,7 @@ void GroupHistory::remove(const RemoveStep& step) {
 
 bool GroupHistory::see(NodeId node, const trace::AnyKind& kind) {
     follow_deletions();
-    if (const auto* const fault = kind.as<kinds::FaultInjected>())
-        are_clocks_exact_ &= !is_clock_fault(*fault);
+    if (kind.is<kinds::ClockJumped>()) inexact_clocks_.insert(node);
     follow_markers(node, kind);
     if (see_cluster(node, kind)) return !groups_.empty();
     if (groups_.empty() || is_of_other_group(kind)) return false;
@@ -127,6 +120,7 @@ bool GroupHistory::is_of_other_group(const trace::AnyKind& kind) const {
 bool GroupHistory::see_cluster(NodeId node, const trace::AnyKind& kind) {
     return kind.match(
         [&](const kinds::LeaderChanged& e) {
+            leaders_[{e.topic, e.partition}].insert(e.leader);
             if (e.topic != offsets_topic) return;
             Epochs& epochs = epochs_[{node, e.partition}];
             if (std::exchange(epochs.seen, e.leader_epoch) != e.leader_epoch)
@@ -274,7 +268,7 @@ void GroupHistory::see_state(NodeId node, const kinds::GroupChanged& change) {
     const std::optional<Instant> since = std::exchange(view.joining_since, std::nullopt);
     if (!since) return;
     const bool has_timed_out =
-        now - *since >= group.rebalance_timeout_min / 10 * 9 || !are_clocks_exact_;
+        now - *since >= group.rebalance_timeout_min / 10 * 9 || inexact_clocks_.contains(node);
     if (&view == &group.newest()) group.maybe_absent.clear();
     if (!has_timed_out) return;
     for (const auto& [id, member] : view.members)
@@ -388,6 +382,13 @@ void GroupHistory::see_answer(NodeId node, const kinds::CommitAnswered& answer) 
 }
 
 // --- views --------------------------------------------------------------------------------------
+
+bool GroupHistory::are_clocks_exact(const TopicPartition& log) const {
+    const auto leaders = leaders_.find(log);
+    return leaders == leaders_.end() || std::ranges::none_of(leaders->second, [this](NodeId node) {
+               return inexact_clocks_.contains(node);
+           });
+}
 
 // The copy of a broker leads under the id of its original, so it never finds itself as the leader.
 LeaderEpoch GroupHistory::epoch_at(NodeId node, const GroupRecord& group) const {

@@ -52,8 +52,12 @@ public:
 
     BrokerFacts& brokers() const { return *brokers_; }
 
-    // False once a fault has changed a clock, so that a timer may fire early.
-    bool are_clocks_exact() const { return are_clocks_exact_; }
+    // False once a fault has changed the clock of any node.
+    bool are_all_clocks_exact() const { return inexact_clocks_.empty(); }
+
+    // False once a fault has changed the clock of a broker that has led this log of a coordinator.
+    // Its timers may have fired early, and its successors rely on its timestamps.
+    bool are_clocks_exact(const TopicPartition& log) const;
 
 private:
     // The leader epochs that a broker has seen for a partition of __consumer_offsets.
@@ -90,8 +94,9 @@ private:
     std::map<std::string, GroupRecord> groups_;
     std::map<std::pair<NodeId, PartitionIndex>, Epochs> epochs_;
     std::set<TopicPartition> opened_;  // all partitions so far, for groups that come later
-    std::map<std::string, std::int32_t> incarnations_;  // for the topics of the groups
-    bool are_clocks_exact_ = true;
+    std::map<std::string, std::int32_t> incarnations_;    // for the topics of the groups
+    std::map<TopicPartition, std::set<NodeId>> leaders_;  // all so far
+    std::set<NodeId> inexact_clocks_;
 };
 
 }  // namespace glasslog::sim

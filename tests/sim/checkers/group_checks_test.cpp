@@ -468,6 +468,22 @@ TEST_F(GroupChecksTest, TheRetentionOfAnOffsetBeginsWhenTheLastMemberLeaves) {
     EXPECT_THAT(broken_, IsEmpty());
 }
 
+TEST_F(GroupChecksTest, OnlyTheClockOfACoordinatorExcusesAnEarlyExpiry) {
+    const auto skew_clock = [this](NodeId node) {
+        see(node, kinds::ClockJumped{.by_ns = Duration::seconds(60).nanoseconds()});
+    };
+    stop_members();
+
+    skew_clock(a_);
+    skew_clock(new_);
+    commit(old_, "", no_offset);
+    EXPECT_THAT(std::exchange(broken_, {}), ElementsAre("offsets-survive-failover"));
+
+    skew_clock(old_);
+    commit(old_, "", no_offset);
+    EXPECT_THAT(broken_, IsEmpty());
+}
+
 TEST_F(GroupChecksTest, FindsTheOffsetOfADeletedTopicInItsSuccessor) {
     stop_members();
     recreate_topic();
