@@ -37,12 +37,24 @@ void OperatorHistory::refuse_offset_change(std::size_t index) {
     offset_changes_.at(index).is_refused = true;
 }
 
+void OperatorHistory::confirm_offset_change(std::size_t index) {
+    offset_changes_.at(index).is_confirmed = true;
+}
+
 bool OperatorHistory::may_have_deleted_offsets(const std::string& group,
                                                const std::string& topic) const {
     return std::ranges::any_of(offset_changes_, [&](const OffsetChange& change) {
         return !change.is_refused && change.offsets.empty() && change.group == group &&
                (change.topic.empty() || change.topic == topic);
     });
+}
+
+void OperatorHistory::electing_uncleanly(const client::TopicPartition& partition) {
+    election_requests_.insert(partition);
+}
+
+void OperatorHistory::end_election_request(const client::TopicPartition& partition) {
+    election_requests_.extract(partition);
 }
 
 }  // namespace glasslog::sim

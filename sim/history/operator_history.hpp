@@ -22,6 +22,7 @@ struct OffsetChange {
     std::string topic = {};                         // empty if the whole group is deleted
     std::map<PartitionIndex, Offset> offsets = {};  // empty if they are deleted
     bool is_refused = false;                        // true once it is known to have had no effect
+    bool is_confirmed = false;                      // true once it is known to be stored
 };
 
 class OperatorHistory {
@@ -33,19 +34,22 @@ public:
     void refuse_deletion(const client::TopicPartition& partition, Offset before);
     bool may_have_deleted(const client::TopicPartition& partition, Offset offset) const;
 
-    // --- offsets of groups. The result is the index for refuse_offset_change().
+    // --- offsets of groups. The result is the index for the next two functions.
     std::size_t changing_offsets(OffsetChange change);
     void refuse_offset_change(std::size_t index);
+    void confirm_offset_change(std::size_t index);
 
     const std::vector<OffsetChange>& offset_changes() const { return offset_changes_; }
 
     bool may_have_deleted_offsets(const std::string& group, const std::string& topic) const;
 
-    // --- unclean elections
-    void electing_uncleanly(const client::TopicPartition& partition) { elected_.insert(partition); }
+    // --- unclean elections. A request allows one election. It ends with that, or with the response
+    // that none is needed.
+    void electing_uncleanly(const client::TopicPartition& partition);
+    void end_election_request(const client::TopicPartition& partition);
 
-    bool may_have_elected_uncleanly(const client::TopicPartition& partition) const {
-        return elected_.contains(partition);
+    bool may_elect_uncleanly(const client::TopicPartition& partition) const {
+        return election_requests_.contains(partition);
     }
 
     // --- abort markers that no coordinator has decided
@@ -61,7 +65,7 @@ private:
     // The limits that were requested. no_offset stands for one that is unknown.
     std::map<client::TopicPartition, std::multiset<Offset>> deletions_;
     std::vector<OffsetChange> offset_changes_;
-    std::set<client::TopicPartition> elected_;
+    std::multiset<client::TopicPartition> election_requests_;
     std::set<std::pair<client::TopicPartition, ProducerId>> aborted_;
 };
 

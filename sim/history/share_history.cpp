@@ -37,6 +37,15 @@ std::vector<OffsetRange> parts_outside(const Ranges& ranges, OffsetRange range) 
     return parts;
 }
 
+// After a deletion of the offsets, the next leader chooses a start of its own.
+bool can_explain(const OffsetChange& change, const trace::kinds::ShareLoaded& loaded) {
+    if (change.is_refused || change.group != loaded.group) return false;
+    if (!change.topic.empty() && change.topic != loaded.topic) return false;
+    const auto start = change.offsets.find(loaded.partition);
+    return change.offsets.empty() ||
+           (start != change.offsets.end() && start->second == loaded.start);
+}
+
 constexpr auto any_value = [](const auto& /*value*/) { return true; };
 
 }  // namespace
@@ -66,22 +75,29 @@ bool ShareHistory::see(NodeId node, const trace::AnyKind& kind) {
                       [&](const trace::kinds::WorkReported& work) { see_work(work); });
 }
 
-// After a deletion of the offsets, the next leader chooses a start of its own.
-bool ShareHistory::is_set_by_operator(const trace::kinds::ShareLoaded& loaded) const {
-    return std::ranges::any_of(history_.operations().offset_changes(), [&](const auto& change) {
-        if (change.is_refused || change.group != loaded.group) return false;
-        if (!change.topic.empty() && change.topic != loaded.topic) return false;
-        const auto start = change.offsets.find(loaded.partition);
-        return change.offsets.empty() ||
-               (start != change.offsets.end() && start->second == loaded.start);
-    });
+// A load does not show whether it has read the state from before a change or from after it. But the
+// coordinator fences the writes of a leader with the former state, so a stored acknowledgement
+// does.
+void ShareHistory::follow_operators(Queue& queue, const trace::kinds::ShareLoaded& loaded) const {
+    const std::vector<OffsetChange>& changes = history_.operations().offset_changes();
+    bool begins_again = false;
+    std::vector<std::size_t> causes;
+    for (std::size_t i = 0; i < changes.size(); ++i) {
+        const auto absorbed = queue.past.absorbed.find(i);
+        const bool is_over =
+            absorbed != queue.past.absorbed.end() && absorbed->second <= loaded.leader_epoch;
+        if (is_over || !can_explain(changes[i], loaded)) continue;
+        begins_again = true;
+        if (changes[i].is_confirmed) causes.push_back(i);
+    }
+    if (begins_again)
+        queue = {queue.name, queue.incarnation, true, std::move(queue.past), std::move(causes)};
 }
 
 void ShareHistory::see_loaded(NodeId node, const trace::kinds::ShareLoaded& loaded) {
     Queue& queue = queue_of(loaded.group, {loaded.topic, loaded.partition});
     if (queue.incarnation > 0 && brokers_->has_former_topic(node, loaded.topic)) return;
-    if (is_set_by_operator(loaded))
-        queue = {queue.name, queue.incarnation, true, std::move(queue.past)};
+    follow_operators(queue, loaded);
     ++queue.load_count;
     if (queue.first == no_offset) queue.first = loaded.start;
     if (queue.latest == no_node || queue.leaders.at(queue.latest).epoch <= loaded.leader_epoch)
@@ -240,6 +256,10 @@ void ShareHistory::see_confirmation(Queue& queue, const trace::kinds::WorkReport
     }
     const auto finished = queue.finished.within(record);
     if (!queue.has_begun_again || !finished.empty()) queue.confirmed.set(record, epoch);
+    if (!finished.empty()) {
+        for (const std::size_t change : std::exchange(queue.causes, {}))
+            queue.past.absorbed.emplace(change, epoch);
+    }
     // A late acceptance of a record below the start offset is confirmed, and has no effect.
     if (work.what == trace::WorkStep::accepted && offset_count(finished, std::identity()) > 0)
         queue.accepted.insert(work.offset);

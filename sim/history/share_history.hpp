@@ -18,6 +18,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace glasslog::sim {
 
@@ -99,6 +100,10 @@ private:
         Ranges<bool> dropped = {};   // archived, or about to be
         Ranges<bool> skipped = {};   // dropped without a cause; true: unless they are aborted
         Ranges<bool> isolated = {};  // delivered with read_committed
+
+        // The changes of operators, by their indexes, that a leader of this epoch has built on. A
+        // later load must find what that leader has stored.
+        std::map<std::size_t, LeaderEpoch> absorbed = {};
     };
 
     // It begins again when its topic is deleted, or an operator sets or deletes its start offset.
@@ -107,7 +112,8 @@ private:
         std::int32_t incarnation = 0;  // as in TopicFate
         bool has_begun_again = false;
         Past past = {};
-        Offset first = no_offset;  // the start that the first leader has chosen
+        std::vector<std::size_t> causes = {};  // the confirmed changes for which it began again
+        Offset first = no_offset;              // the start that the first leader has chosen
         Offset start = no_offset;
         NodeId latest = no_node;  // the leader with the highest epoch
         std::map<NodeId, Leader> leaders = {};
@@ -132,7 +138,7 @@ private:
     };
 
     Queue& queue_of(const std::string& group, const TopicPartition& partition);
-    bool is_set_by_operator(const trace::kinds::ShareLoaded& loaded) const;
+    void follow_operators(Queue& queue, const trace::kinds::ShareLoaded& loaded) const;
     void see_loaded(NodeId node, const trace::kinds::ShareLoaded& loaded);
     void see_change(NodeId node, const trace::kinds::ShareChanged& change);
     void check_holder(const Queue& queue,

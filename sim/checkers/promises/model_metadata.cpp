@@ -127,8 +127,7 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     const bool has_elr =
         image_->features.contains(std::string(metadata::elr_version)) && !keeps_member;
     partition.compares_logs = state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
-    partition.was_elected_uncleanly =
-        history_.operations().may_have_elected_uncleanly(partition.name);
+    partition.was_elected_uncleanly = history_.operations().may_elect_uncleanly(partition.name);
     const Instant now = cluster_.world().now();
     if (change.before.leader != no_node) partition.leaderless_since = now;
     const auto is_unregistered = [&](NodeId node) { return image_->find_broker(node) == nullptr; };
@@ -143,7 +142,10 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     const bool has_outsiders_only =
         !chosen.empty() && metadata::without(chosen, partition.guardians) == chosen;
     if ((has_outsiders_only || hides_unclean_election(change)) && !change.before.replicas.empty() &&
-        allows_unclean_election(partition, change)) {
+        !has_steady_candidate(change) &&
+        (allows_unclean_election(partition, change) || partition.was_elected_uncleanly)) {
+        if (!allows_unclean_election(partition, change))
+            history_.operations().end_election_request(partition.name);
         partition.guardians.clear();
         for (const NodeId node : chosen)
             replica_of(partition, node).shortage = {LossReason::unclean_election,
@@ -167,8 +169,6 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
 // In ZooKeeper mode, the controller may not have read a change of the setting yet.
 bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
                                            const PartitionChange& change) const {
-    if (has_steady_candidate(change)) return false;
-    if (history_.operations().may_have_elected_uncleanly(partition.name)) return true;
     if (partition.is_zookeeper_mode && partition.loosest.allows_unclean_election) return true;
     const auto allows = [&](const metadata::Image& image, const Machine& machine) {
         return metadata::topic_value({image, machine.file, machine.broker},

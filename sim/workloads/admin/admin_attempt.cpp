@@ -225,6 +225,7 @@ client::ClientDone<client::PartitionResults> AdminAttempt::end_by_partition() {
 client::ClientDone<void> AdminAttempt::end_offset_change(OffsetChange change) {
     const std::size_t index = context_.history.changing_offsets(std::move(change));
     return [this, index](const Result& result) {
+        if (result) context_.history.confirm_offset_change(index);
         if (!result && has_had_no_effect(result.error()))
             context_.history.refuse_offset_change(index);
         done_(result);
@@ -277,7 +278,15 @@ void AdminAttempt::elect(protocol::ElectionType type) {
             context_.history.electing_uncleanly(one);
     }
     replicas_.emplace(runtime_, admin_.cluster().config());
-    replicas_->elect_leaders(type, chosen, end_by_partition());
+    auto answered = [this, type](const client::PartitionResults& results) {
+        for (const auto& [name, result] : results) {
+            if (type == protocol::ElectionType::unclean &&
+                result.error == protocol::WireError::election_not_needed)
+                context_.history.end_election_request(name);
+        }
+        end_by_partition()(results);
+    };
+    replicas_->elect_leaders(type, chosen, then(answered));
 }
 
 // The rate applies to all throttled topics together, so it stays when one is released. It is

@@ -669,6 +669,27 @@ TEST_F(QueueChecksTest, ANewLeaderMayForgetADeliveryOnlyUntilItsReleaseIsConfirm
     EXPECT_THAT(broken(), ElementsAre("delivery-limit"));
 }
 
+TEST_F(QueueChecksTest, ADeletionOfOffsetsExcusesNoLossOfWhatIsStoredAfterIt) {
+    const auto accept_after_load = [this](LeaderEpoch epoch) {
+        load(epoch);
+        change(trace::ShareState::acquired, 1, "w");
+        work(trace::WorkStep::processed);
+        change(trace::ShareState::acknowledged, 1, "w");
+        work(trace::WorkStep::accepted);
+    };
+    OperatorHistory& operations = history_.operations();
+    const std::size_t deletion = operations.changing_offsets({"q", "t"});
+    accept_after_load(LeaderEpoch(1));  // This leader can still have the former state.
+    operations.confirm_offset_change(deletion);
+    accept_after_load(LeaderEpoch(2));
+    EXPECT_THAT(broken(), IsEmpty());
+
+    load(LeaderEpoch(3));
+    change(trace::ShareState::acquired, 1, "w");
+
+    EXPECT_THAT(broken(), ElementsAre("accepted-stays"));
+}
+
 TEST(MemberParserTest, RejectsOptionsThatCannotApply) {
     const auto error_of = [](const std::string& options) {
         const auto parsed =

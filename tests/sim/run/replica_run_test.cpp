@@ -138,6 +138,19 @@ TEST(ReplicaRunTest, AHogExcusesNoFollowerWhileTheLeaderHasRoom) {
     EXPECT_THAT(report.verdict, HasSubstr("but not in sync"));
 }
 
+TEST(ReplicaRunTest, ARequestExcusesAtMostOneUncleanElection) {
+    const std::string start =
+        "cluster brokers 2 controllers 1 broker.session.timeout.ms=1000 "
+        "broker.heartbeat.interval.ms=200\n"
+        "topic t replicas 2\nload p1 produce t rate 20/s\n"
+        "at 1s let A = leader(t-0)\n let B = follower(t-0)\n elect-unclean t-0\n"
+        "at 2s stop B\nat 4s stop A\nat 5s restart B\n";
+
+    EXPECT_TRUE(holds(start + "at 7s elect-unclean t-0\nend at 9s\n"));
+    EXPECT_THAT(run("mistake unclean-election\n" + start + "end at 9s\n").verdict,
+                HasSubstr("leader-candidate-complete violated"));
+}
+
 TEST(ReplicaRunTest, AThrottleExcusesNoFollowerWhileItsRateIsNotExceeded) {
     const RunReport report =
         run("cluster brokers 2 controllers 1 listener.name.plaintext.max.connections=40 "
