@@ -72,8 +72,9 @@ void Checkers::watch_loads() {
 
 void Checkers::start_timers() {
     const auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
-    if (quorum != nullptr && expectations.checks_any(availability_subject))
-        make<LivenessChecks>(scenario, cluster, conditions, expectations.reporter());
+    const bool has_controller = quorum != nullptr || scenario.is_zookeeper_mode;
+    if (has_controller && expectations.checks_any(availability_subject))
+        make<LivenessChecks>(scenario, cluster, conditions, zookeeper, expectations.reporter());
 }
 
 void Checkers::see(NodeId node, const trace::AnyKind& kind) {

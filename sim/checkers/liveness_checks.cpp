@@ -5,6 +5,8 @@
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/replication/fetch/throttle.hpp"
+#include "core/rpc/client.hpp"
+#include "core/zookeeper_mode/coordination.hpp"
 #include "sim/properties/replication.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -23,16 +25,30 @@ constexpr std::int64_t election_rounds_max = 2;
 constexpr Duration heartbeat_response_timeout = Duration::seconds(5);
 
 // One after the other: the voters elect a leader; a broker finds it, asking one at a time; a
-// session ends; a broker gives up its silent connections, or a follower leaves the ISR.
-Duration recovery_time_max(const broker::Config& config) {
+// session ends.
+Duration failover_time_max(const broker::Config& config) {
     const raft::Timing& quorum = config.quorum.timing;
     const Duration election =
         quorum.fetch_timeout + quorum.election_timeout * 2 * election_rounds_max;
     const Duration discovery = quorum.request_timeout * std::ssize(config.quorum.bootstrap_servers);
-    return election + discovery + config.life.session_timeout +
-           std::max({config.get(settings::replica_lag_time_max),
-                     config.get(settings::replica_socket_timeout),
-                     heartbeat_response_timeout});
+    return election + discovery + config.life.session_timeout;
+}
+
+// One after the other: a session ends, at a tick; a broker finds a server that responds; the
+// controller connects to it. The ensemble may have made the session longer than the broker wishes.
+Duration failover_time_max(const Scenario& scenario, const broker::ZookeeperConfig& config) {
+    const zookeeper::MemberOptions server =
+        ensemble_config(scenario, scenario.ensemble.front(), "")->member;
+    const Duration session = std::max(config.session_timeout, server.session_timeout_min);
+    return session * 2 + server.tick + rpc::ClientConfig().connect_timeout;
+}
+
+// After a fail-over, a broker gives up its silent connections, or a follower leaves the ISR.
+Duration recovery_time_max(const Scenario& scenario, const broker::Config& config) {
+    const Duration replication = std::max(config.get(settings::replica_lag_time_max),
+                                          config.get(settings::replica_socket_timeout));
+    if (config.zookeeper) return failover_time_max(scenario, *config.zookeeper) + replication;
+    return failover_time_max(config) + std::max(replication, heartbeat_response_timeout);
 }
 
 // The ISR stays, because its other members can still be elected.
@@ -100,13 +116,15 @@ metadata::PartitionState without_throttled(World& world,
 LivenessChecks::LivenessChecks(const Scenario& scenario,
                                ScenarioCluster& cluster,
                                const ConditionEvaluator& conditions,
+                               ZooKeeperChecks* zookeeper,
                                Reporter report)
     : scenario_(scenario),
       cluster_(cluster),
       conditions_(conditions),
+      zookeeper_(zookeeper),
       report_(std::move(report)),
       config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")),
-      patience_(recovery_time_max(config_)) {
+      patience_(recovery_time_max(scenario, config_)) {
     check();
 }
 
@@ -141,7 +159,7 @@ bool LivenessChecks::is_overdue(Duration lasted) {
     const Scenario& setup = cluster_.setup();
     for (const std::string& name : server_names(setup)) {
         if (const auto config = broker::config_from(server_properties(setup, name), ""))
-            patience_ = std::max(patience_, recovery_time_max(*config));
+            patience_ = std::max(patience_, recovery_time_max(setup, *config));
     }
     return lasted > patience_;
 }
@@ -149,7 +167,7 @@ bool LivenessChecks::is_overdue(Duration lasted) {
 Topology LivenessChecks::present_topology() {
     World& world = cluster_.world();
     std::set<NodeId> live;
-    for (const std::string& name : server_names(scenario_)) {
+    for (const std::string& name : all_server_names(scenario_)) {
         const NodeId node = *world.find_node(name);
         if (world.is_running(node) && !world.is_paused(node)) live.insert(node);
     }
@@ -161,14 +179,53 @@ Topology LivenessChecks::present_topology() {
 
 std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     if (!topology_.is_exact() || cluster_.has_damaged_server()) return {};
+    if (scenario_.is_zookeeper_mode) return shortfalls_with_ensemble();
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) {
         report_.compared(property::quorum_available);
-        return partition_shortfalls(*controller);
+        const metadata::ImagePtr image = cluster_.metadata(*controller)->image();
+        return partition_shortfalls(*controller, *image, *image);
     }
     if (!can_elect_controller()) return {};
     return {{&property::quorum_available,
              "a majority of the voters is linked, but has no active controller"}};
+}
+
+// The ensemble decides which brokers are alive, but the controller commands them. Nothing repairs a
+// broker that reaches only one of the two, or that the controller cannot connect to (KIP-500).
+std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls_with_ensemble() {
+    const std::optional<NodeId> leader = cluster_.ensemble().leader();
+    if (!leader || zookeeper_->has_load_written_metadata()) return {};
+    const auto is_linked = [this](NodeId one) {
+        return [this, one](NodeId other) { return topology_.are_linked(one, other); };
+    };
+    std::vector<NodeId> servers;
+    for (const NodeId server : cluster_.ensemble().servers()) {
+        if (topology_.are_linked(server, server)) servers.push_back(server);
+    }
+    if (2 * servers.size() <= cluster_.ensemble().servers().size() ||
+        !std::ranges::all_of(servers, is_linked(*leader)))
+        return {};
+    std::vector<NodeId> alive;
+    std::vector<NodeId> gone;
+    for (const std::string& name : scenario_.brokers) {
+        const NodeId node = *cluster_.world().find_node(name);
+        const auto link_count = std::ranges::count_if(servers, is_linked(node));
+        if ((link_count > 0 && link_count < std::ssize(servers)) || is_filled_by_hog(node))
+            return {};
+        (link_count > 0 ? alive : gone).push_back(node);
+    }
+    if (alive.empty()) return {};
+    const NodeId controller = cluster_.controller().value_or(no_node);
+    if (std::ranges::count(alive, controller) == 0)
+        return {{&property::partitions_available,
+                 "brokers are linked to the ensemble, but none of them is the controller"}};
+    if (!std::ranges::all_of(alive, is_linked(controller)) ||
+        std::ranges::any_of(gone, is_linked(controller)))
+        return {};
+    return partition_shortfalls(controller,
+                                *cluster_.latest_image(),
+                                *cluster_.zookeeper_mode(controller)->image());
 }
 
 // The text has the high watermark, so a stall ends when it moves.
@@ -195,11 +252,14 @@ void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
     }
 }
 
-std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(NodeId controller) {
+// In ZooKeeper mode, `image` has what the ensemble has stored about the partitions. That includes
+// topics that are being deleted, and no settings.
+std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(
+    NodeId controller, const metadata::Image& image, const metadata::Image& configs) {
     std::vector<Shortfall> found;
-    const metadata::ImagePtr image = cluster_.metadata(controller)->image();
-    const metadata::ConfigLayers layers{*image, config_.properties, no_node};
-    image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+    const metadata::ConfigLayers layers{configs, config_.properties, no_node};
+    image.topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
+        if (configs.find_topic(topic->id) == nullptr) return;
         const std::int64_t min_isr =
             metadata::topic_value(layers, name, settings::min_insync_replicas);
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
@@ -215,7 +275,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             auto text = partition_available(topology_, controller, state, leader);
-            if (!text) continue;
+            if (!text || may_await_replica(controller, state)) continue;
             const metadata::PartitionState unhindered =
                 is_filled_by_hog(state.leader)
                     ? without_followers(state)
@@ -233,12 +293,22 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(Node
     return found;
 }
 
+// In ZooKeeper mode, a broker stays in the ISR of a partition without a leader even if it may have
+// lost records. The controller then waits for the other replicas, to compare their logs.
+bool LivenessChecks::may_await_replica(NodeId controller,
+                                       const metadata::PartitionState& state) const {
+    const auto is_absent = [&](NodeId node) { return !topology_.are_linked(controller, node); };
+    return scenario_.is_zookeeper_mode && state.leader == no_node &&
+           std::ranges::any_of(state.replicas, is_absent);
+}
+
 // Kafka exempts the listener for other brokers from max.connections only if it is not the only
 // listener (KIP-402, ConnectionQuotas.protectedListener). Otherwise a hog keeps followers out.
 bool LivenessChecks::is_filled_by_hog(NodeId node) {
     if (node == no_node) return false;
     auto* const program = dynamic_cast<BrokerProgram*>(cluster_.world().program(node));
-    if (program == nullptr || cluster_.metadata(node) == nullptr) return false;
+    if (cluster_.metadata(node) == nullptr && cluster_.zookeeper_mode(node) == nullptr)
+        return false;
     broker::Reactor& first = program->reactor(0);
     const broker::Config& config = first.config();
     const bool has_hog = std::ranges::any_of(cluster_.setup().loads, [&](const LoadSpec& load) {

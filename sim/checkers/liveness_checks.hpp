@@ -6,6 +6,7 @@
 
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
+#include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/world/network/topology.hpp"
 
@@ -18,10 +19,12 @@ namespace glasslog::sim {
 
 class LivenessChecks final : public Checker {
 public:
-    // Checks the cluster four times a second from now on. The scenario must have controllers.
+    // Checks the cluster four times a second from now on. The scenario must have controllers, or
+    // be in ZooKeeper mode. `zookeeper` is null without an ensemble.
     LivenessChecks(const Scenario& scenario,
                    ScenarioCluster& cluster,
                    const ConditionEvaluator& conditions,
+                   ZooKeeperChecks* zookeeper,
                    Reporter report);
 
 private:
@@ -40,8 +43,12 @@ private:
     bool is_overdue(Duration lasted);
     Topology present_topology();
     std::vector<Shortfall> shortfalls();
+    std::vector<Shortfall> shortfalls_with_ensemble();
     void add_stalls(std::vector<Shortfall>& found);
-    std::vector<Shortfall> partition_shortfalls(NodeId controller);
+    std::vector<Shortfall> partition_shortfalls(NodeId controller,
+                                                const metadata::Image& image,
+                                                const metadata::Image& configs);
+    bool may_await_replica(NodeId controller, const metadata::PartitionState& state) const;
     bool is_filled_by_hog(NodeId node);
     std::vector<NodeId> running_voters(const raft::VoterSet& voters);
     bool can_elect_controller();
@@ -50,6 +57,7 @@ private:
     const Scenario& scenario_;
     ScenarioCluster& cluster_;
     const ConditionEvaluator& conditions_;
+    ZooKeeperChecks* zookeeper_;
     Reporter report_;
     broker::Config config_;  // the first broker's, at the start
     Duration patience_;      // the longest time that a recovery may take

@@ -208,7 +208,7 @@ inline constexpr Property quorum_available{
 
 inline constexpr Property partitions_available{
     .name = "partitions-available",
-    .needs = Need::controllers,
+    .needs = Need::quorum,
     .statement =
         "While enough brokers can reach each other and the controller, each partition has a "
         "leader, and commits records.",
@@ -216,7 +216,7 @@ inline constexpr Property partitions_available{
 
 inline constexpr Property no_commit_stall{
     .name = "no-commit-stall",
-    .needs = Need::controllers,
+    .needs = Need::quorum,
     .not_promised = "it is promised only while nothing but log directories fail",
     .statement =
         "While most replicas are in sync, the high watermark does not stay below the log end for "

@@ -81,18 +81,20 @@ void ZooKeeperChecks::see(NodeId node, const trace::AnyKind& kind) {
     if (mode != nullptr) trees_.mode().see_broker_epoch(node, mode->epoch());
 }
 
+bool ZooKeeperChecks::has_load_written_metadata() {
+    return std::ranges::any_of(cluster_.setup().loads, [this](const LoadSpec& load) {
+        const std::optional<NodeId> node = cluster_.world().find_node(load.client);
+        return node && trees_.mode().writers().contains(*node);
+    });
+}
+
 // The leader's clock decides when a TTL is over, and a fault may have set it back.
 void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
     const std::optional<NodeId> leader = cluster_.ensemble().leader();
     if (!leader) return;
     list_voter_chores(*cluster_.ensemble().server(*leader), into);
     const zookeeper::Member& member = cluster_.ensemble().server(*leader)->member();
-    // A load can write a znode that no broker can use, or change a setting without a notification.
-    const auto is_writer = [this](const LoadSpec& load) {
-        const std::optional<NodeId> node = cluster_.world().find_node(load.client);
-        return node && trees_.mode().writers().contains(*node);
-    };
-    if (scenario_.is_zookeeper_mode && std::ranges::none_of(cluster_.setup().loads, is_writer)) {
+    if (scenario_.is_zookeeper_mode && !has_load_written_metadata()) {
         trees_.mode().list_chores(into);
         list_mode_chores(cluster_, member.tree(), into);
     }

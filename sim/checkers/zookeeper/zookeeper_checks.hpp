@@ -27,6 +27,9 @@ public:
     // True when all servers follow one leader, and every reader has the newest value.
     bool has_settled() { return raft_.has_common_leader() && !trees_.has_stale_copy(); }
 
+    // A load can write a znode that no broker can use, or change a setting without a notification.
+    bool has_load_written_metadata();
+
     void list_chores(std::vector<Chore>& into) override;
 
     void conclude() override;

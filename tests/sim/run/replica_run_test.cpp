@@ -138,6 +138,21 @@ TEST(ReplicaRunTest, AHogExcusesNoFollowerWhileTheLeaderHasRoom) {
     EXPECT_THAT(report.verdict, HasSubstr("but not in sync"));
 }
 
+// The limit of the listener again stands for a leader that rejects its follower.
+TEST(ReplicaRunTest, FindsAFollowerThatStaysOutOfSyncInZooKeeperMode) {
+    const RunReport report =
+        run("cluster brokers 2 ensemble 1 coordination zookeeper zookeeper.session.timeout.ms=1000 "
+            "listener.name.plaintext.max.connections=40 "
+            "replica.lag.time.max.ms=1000 replica.socket.timeout.ms=1000\n"
+            "topic t partitions 2 replicas 2\n"
+            "load p1 produce t rate 2/s\n"
+            "load h1 hog connections 60 size 0 every 60s\n"
+            "at 3s crash b2 for 2s\n"
+            "end at 30s\n");
+
+    EXPECT_THAT(report.verdict, HasSubstr("partitions-available violated"));
+}
+
 TEST(ReplicaRunTest, ARequestExcusesAtMostOneUncleanElection) {
     const std::string start =
         "cluster brokers 2 controllers 1 broker.session.timeout.ms=1000 "
