@@ -20,6 +20,7 @@
 #include <filesystem>
 #include <grp.h>
 #include <map>
+#include <pwd.h>
 #include <set>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -269,9 +270,11 @@ Expected<void, IoError> seal_again(const LossPlan& plan) {
 Expected<void, IoError> become_owner_of(const std::string& folder) {
     struct stat status{};
     if (::stat(folder.c_str(), &status) != 0 || status.st_uid == ::geteuid()) return {};
-    if (::setgroups(0, nullptr) == 0 && ::setgid(status.st_gid) == 0 &&
-        ::setuid(status.st_uid) == 0)
-        return {};
+    const passwd* const user = ::getpwuid(status.st_uid);
+    const gid_t group = user != nullptr ? user->pw_gid : status.st_gid;
+    const int grouped =
+        user != nullptr ? ::initgroups(user->pw_name, group) : ::setgroups(0, nullptr);
+    if (grouped == 0 && ::setgid(group) == 0 && ::setuid(status.st_uid) == 0) return {};
     return loss_error(folder, "it belongs to another user; run this command with sudo");
 }
 

@@ -37,8 +37,7 @@ constexpr const char* verify_examples =
     "  glasslog verify /var/lib/glasslog\n"
     "  glasslog verify /var/lib/glasslog/orders-0 --json\n"
     "  glasslog verify -b 127.0.0.1:9092 orders\n"
-    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0 -b kafka2:9092\n"
-    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0 /tmp/kafka2/orders-0 --force\n"
+    "  glasslog verify --accept-loss /var/lib/glasslog/orders-0 /tmp/kafka[23]/orders-0\n"
     "A directory is only read, and its node may be running. With -b, the replicas of\n"
     "the topics (default: all) are compared below their high watermarks. A node\n"
     "serves its newest records from memory, so only its directory shows their damage.\n"
@@ -164,43 +163,26 @@ Expected<LossPlan, IoError> plan_with_copies(const std::vector<std::string>& fol
     return plan;
 }
 
-// Completes the plan with what the other replicas have. Only --force gives up records for which one
-// of them could not be asked.
-Expected<LossPlan, ExitCode> ask_replicas(LossPlan plan,
-                                          SessionConfig config,
-                                          const VerifyFlags& flags) {
-    if (plan.lost.empty() || plan.log.is_metadata_log()) return plan;
-    if (flags.client.bootstrap.empty()) {
-        if (flags.is_forced) return plan;
-        return Unexpected{fail_verify(
-            "other replicas may have the damaged records, so nothing was changed; name a running "
-            "broker with -b, or pass --force if this is the only replica")};
+// Returns why the plan must not be carried out; empty if it may.
+std::string objection_to(const LossPlan& plan, const VerifyFlags& flags) {
+    const bool has_copies = flags.subjects.size() > 1;
+    if (plan.log.is_metadata_log() && !plan.is_empty() && (has_copies || !flags.is_forced)) {
+        return "several voters repair their metadata logs by themselves, and one that forgets "
+               "records can lose them for all; if this is the only voter, pass --force and no "
+               "copies";
     }
-    auto salvage = salvage_from_replicas(std::move(config), plan);
-    if (!salvage) return Unexpected{fail("verify", salvage.error(), flags.client)};
-    for (const VerifyFinding& doubt : salvage->doubts)
-        fmt::print(stderr, "not copied  {}\n", finding_text(doubt));
-    if (!salvage->doubts.empty() && !flags.is_forced) {
-        return Unexpected{fail_verify(
-            "these replicas may have the records, so nothing was changed\n"
-            "  start their nodes; or copy their folders here, for the node's user, and name the "
-            "copies after this folder\n"
-            "  pass --force if they are gone for good, or if their copies lack these offsets too")};
-    }
-    salvage->batches.merge(plan.copies);
-    auto completed = plan_loss(plan.log.path, std::move(salvage->batches));
-    if (!completed) return Unexpected{fail_verify(completed.error().text())};
-    return std::move(*completed);
+    if (plan.lost.empty() || has_copies || flags.is_forced) return {};
+    return "other replicas may have the damaged records; name a copy of each one's folder after "
+           "this one, or pass --force if there is none";
 }
 
 ExitCode run_accept_loss(const VerifyFlags& flags) {
     if (flags.subjects.empty() || !is_log_folder(flags.subjects.front()))
         return complain("verify",
                         "--accept-loss needs the folder of one partition, such as DIR/orders-0");
+    if (!flags.client.bootstrap.empty())
+        return complain("verify", "--accept-loss takes copies of the other folders instead of -b");
     const std::string folder = os::absolute_path(flags.subjects.front());
-    // The certificates of the operator are read first, because the node's user may not read them.
-    auto config = flags.client.bootstrap.empty() ? SessionConfig() : cluster_config(flags.client);
-    if (!config) return complain("verify", config.error());
     if (const auto owned = become_owner_of(folder); !owned)
         return fail_verify(owned.error().text());
     const auto lock = os::lock_file(storage::parent_of(folder) + "/.lock");
@@ -208,16 +190,23 @@ ExitCode run_accept_loss(const VerifyFlags& flags) {
         return fail_verify(
             fmt::format("a node uses {}; stop it first", storage::parent_of(folder)));
     if (!lock) return fail_verify(lock.error().text());
-    auto own = plan_with_copies(flags.subjects);
-    if (!own) return fail_verify(own.error().text());
-    const auto plan = ask_replicas(std::move(*own), std::move(*config), flags);
-    if (!plan) return plan.error();
+    const auto plan = plan_with_copies(flags.subjects);
+    if (!plan) return fail_verify(plan.error().text());
+    if (const std::string objection = objection_to(*plan, flags); !objection.empty())
+        return fail_verify("nothing was changed: " + objection);
     std::FILE* const out = flags.is_json ? stderr : stdout;
     std::vector<std::string> aside;
     if (plan->is_empty()) {
         fmt::print(out, "All records of {} are intact; nothing was changed.\n", folder);
     } else {
         explain_loss(*plan, out);
+        if (!plan->lost.empty() && flags.subjects.size() > 1) {
+            fmt::print(out,
+                       "Besides this one, {} searched. Go on only if the partition has no other.\n",
+                       flags.subjects.size() == 2
+                           ? "1 replica was"
+                           : fmt::format("{} replicas were", flags.subjects.size() - 1));
+        }
         if (!flags.is_confirmed && !has_confirmed_loss(out))
             return fail_verify("nothing was changed; answer yes, or pass --yes");
         auto done = accept_loss(*plan);
@@ -273,12 +262,12 @@ void add_verify_command(CLI::App& app, Action& action) {
         "--accept-loss",
         flags->accepts_loss,
         "Give up the damaged records of one partition that no other replica can supply; its node "
-        "must be stopped, and -b must name another. Further folders are copies from other "
-        "replicas");
+        "must be stopped. Further folders are copies from the other replicas");
     command
-        ->add_flag("--force",
-                   flags->is_forced,
-                   "With --accept-loss: go on without -b, or without a replica that cannot answer")
+        ->add_flag(
+            "--force",
+            flags->is_forced,
+            "With --accept-loss: go on without copies, because no other replica has the records")
         ->needs(accept);
     command->add_flag("--yes", flags->is_confirmed, "Do not ask before --accept-loss");
     command->add_flag("--json", flags->is_json, "Print a JSON object");

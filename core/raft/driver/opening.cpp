@@ -228,7 +228,7 @@ void MetadataLog::judge_damage(const storage::Damage& damage) {
 void MetadataLog::lack(LogTail had, const std::string& reason) {
     if (is_alone()) {
         const std::string remedy =
-            fmt::format(", or give them up with glasslog verify --accept-loss {}", path_);
+            fmt::format(", or give them up with glasslog verify --accept-loss {} --force", path_);
         return refuse(reason, log_.damage() || implausible_ ? remedy : "");
     }
     stall_ = files_.memory().loss_of(had);

@@ -173,12 +173,23 @@ def accept_loss(glasslog, node, *flags, code=0):
     return glasslog("verify", "--accept-loss", node.data / "orders-0", "--yes", "--json", *flags, code=code)
 
 
+def copies_of_others(nodes, node, place):
+    """What the page asks for: the seal, and the segment with the damaged offsets."""
+    folders = []
+    for number, other in enumerate(one for one in nodes.nodes if one is not node):
+        folders.append(place / f"copy-{number}/orders-0")
+        folders[-1].mkdir(parents=True)
+        for name in ("seal.deleted", f"{FIRST}.log"):
+            shutil.copy(other.data / "orders-0" / name, folders[-1])
+    return folders
+
+
 def ranges(done, kind):
     return [(one["first_offset"], one["last_offset"]) for one in json.loads(done.stdout)[kind]]
 
 
 @pytest.mark.parametrize("first", [1, 3])
-def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster, glasslog, first):
+def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster, glasslog, tmp_path, first):
     """Follows "When a file is damaged" in docs/how-to/manage-disks.md."""
     damage = {1: [3, 4, 7], 2: [3, 10], 3: [2, 3, 13]}
     nodes = damaged_cluster(cluster, damage)
@@ -188,7 +199,7 @@ def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster,
     assert "start the other replicas" not in status
     node = nodes.node(first).stop()
 
-    done = accept_loss(glasslog, node, "-b", nodes.node(2).address)
+    done = accept_loss(glasslog, node, *copies_of_others(nodes, node, tmp_path))
     node.start()
 
     assert ranges(done, "lost") == [(3, 3)]
@@ -201,29 +212,24 @@ def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster,
         glasslog("verify", nodes.node(number).data / "orders-0")
 
 
-def test_records_that_another_replica_has_are_not_given_up(cluster, glasslog):
-    nodes = damaged_cluster(cluster, {1: [3, 7], 3: [3]})
-    node, intact = nodes.node(1).stop(), nodes.node(2).stop()
-    before = contents(node.data / "orders-0")
+def test_records_are_not_given_up_on_the_word_of_a_node(stopped, glasslog):
+    """A node refuses the intact batches behind a wrong length as it refuses damaged ones."""
+    flip(stopped.data / f"orders-0/{FIRST}.log", 100)
+    before = contents(stopped.data / "orders-0")
 
-    refused = accept_loss(glasslog, node, "-b", nodes.node(3).address, code=1)
-    assert "orders-0 on node 2: offset 3" in refused.stderr and "offset 7" not in refused.stderr
-    assert contents(node.data / "orders-0") == before
-    done = accept_loss(glasslog, node, "-b", intact.start().address)
-
-    assert ranges(done, "lost") == []
-    assert [batch.data for batch in batches.each(node.data / "orders-0")] == [
-        batch.data for batch in batches.each(intact.data / "orders-0")]
+    assert "instead of -b" in accept_loss(glasslog, stopped, "-b", "127.0.0.1:1", code=2).stderr
+    assert contents(stopped.data / "orders-0") == before
 
 
 def test_a_copy_of_another_folder_supplies_the_records_behind_its_own_damage(stopped, glasslog, tmp_path):
     folder = stopped.data / "orders-0"
     copy = shutil.copytree(folder, tmp_path / "orders-0")
-    for place, offsets in ((folder, (3, 7)), (copy, (3, 5))):
-        for position in [position_of(place, offset) + 100 for offset in offsets]:
+    length, value = 11, 100
+    for place, spots in ((folder, ((3, value), (7, value))), (copy, ((3, value), (5, length)))):
+        for position in [position_of(place, offset) + at for offset, at in spots]:
             flip(place / f"{FIRST}.log", position)
 
-    done = accept_loss(glasslog, stopped, copy, "--force")
+    done = accept_loss(glasslog, stopped, copy)
 
     assert (ranges(done, "lost"), ranges(done, "kept")) == ([(3, 3)], [(7, 7)])
     assert numbers(stopped.start()) == [number for number in range(COUNT) if number != 3]
@@ -271,8 +277,10 @@ def test_a_lone_node_starts_without_the_metadata_that_was_given_up(stopped, glas
     stopped.launch().logged(f"glasslog verify --accept-loss {folder}")
     assert stopped.process.wait(60) == 1
 
-    assert f"from offset {creation.base} on are undone" in glasslog("verify", "--accept-loss", folder, "--yes").stdout
+    assert "only voter" in glasslog("verify", "--accept-loss", folder, "--yes", code=1).stderr
+    done = glasslog("verify", "--accept-loss", folder, "--force", "--yes")
 
+    assert f"from offset {creation.base} on are undone" in done.stdout
     assert numbers(stopped.start()) == list(range(COUNT))
     assert "later" not in stopped.run("topic", "list").stdout
     assert "damaged" not in stopped.log()
