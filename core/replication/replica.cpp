@@ -280,7 +280,9 @@ bool Replica::admit_epoch(LeaderEpoch epoch, NodeId leader) {
                "replication",
                fmt::format("partition {0} is not served here: the controllers have lost metadata, "
                            "and give it the leader epoch {1} after {2}; restore their latest "
-                           "metadata, or change the leader until the epoch is above {2}",
+                           "metadata, or change the leader until the epoch is above {2}. If all "
+                           "other replicas serve it, this log is damaged: stop the node, and move "
+                           "the folder away",
                            storage::partition_directory_name(name()),
                            epoch,
                            std::max(leader_epoch(), in_log)));
