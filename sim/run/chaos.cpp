@@ -209,9 +209,13 @@ void ChaosPlay::see_message(Line& line, const trace::Event& event) {
     // A `chaos at` line cannot name a client of the simulator itself.
     if (peer == node || peer == "admin" || peer == "operator") peer = other_nodes_word;
     world_.at(event.time + Duration::nanoseconds(1), [this, &line, target, peer] {
+        // The faults count as one, which lasts as long as the longest.
+        const std::string& name = line.nodes[target];
+        Instant healed;
         for (const ChaosKind& one : line.chaos.kinds) {
+            if (&one != &line.chaos.kinds.front()) line.budget->erase(name);
             if (!strike(line, one, target, peer)) return;
-            if (&one != &line.chaos.kinds.back()) line.budget->erase(line.nodes[target]);
+            healed = line.budget->at(name) = std::max(healed, line.budget->at(name));
         }
     });
 }

@@ -84,7 +84,7 @@ ExitCode run_report(const std::vector<std::string>& directories, SummaryFlags fl
     }
     for (const auto& [count, numbers] : parts) {
         if (numbers.size() < count)
-            fmt::print(stderr, "only {} of {} parts are here\n", numbers.size(), count);
+            fmt::print(stderr, "only {} of {} parts have results\n", numbers.size(), count);
     }
     if (summary.run_count() > 0) return print_summary(summary, flags);
     return complain("sim report",

@@ -68,7 +68,7 @@ def test_parts_merge_to_the_whole_also_after_an_interruption(terminal, tmp_path)
 @pytest.mark.usefixtures("scenario")
 def test_a_report_detects_missing_parts_and_diverged_runs(terminal, tmp_path):
     explore_part(terminal, 1)
-    assert "only 1 of 2 parts are here" in terminal("sim report part1", code=1)
+    assert "only 1 of 2 parts have results" in terminal("sim report part1", code=1)
 
     [results] = shutil.copytree(tmp_path / "part1", tmp_path / "all/part1").glob("*.jsonl")
     (tmp_path / "all/other").mkdir()
@@ -143,3 +143,12 @@ def test_invalid_arguments_are_rejected(terminal, scenario):
     assert "this would overwrite" in terminal("sim run", scenario, "--trace", scenario, code=2)
     terminal("sim explore scenarios --part 3/2", code=2)
     terminal("sim report scenarios", code=2)
+
+
+def test_the_faults_of_one_aimed_line_count_as_long_as_the_longest(terminal):
+    (terminal.folder / "two.scenario").write_text(
+        "cluster brokers b1 b2 b3 controllers c1\ntopic t partitions 3 replicas 3\nload p produce t rate 20/s\n"
+        "chaos on request Produce chance 100% crash node for 8s..9s, reset node from 1s to 6s on brokers at-most 1\n"
+        "end at 7s\n")
+
+    assert terminal("sim run two.scenario").count("s crash b") == 1
