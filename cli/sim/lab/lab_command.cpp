@@ -175,8 +175,10 @@ struct LabReport {
 
     bool is_failure() const { return (story && story->finding) || has_search_failed; }
 
-    // A search that has never held an election says nothing about the rule.
-    bool is_vacuous() const { return !story && !has_search_failed && coverage.elections == 0; }
+    // A search or a list of steps that has never held an election says nothing about the rule.
+    bool is_vacuous() const {
+        return !is_failure() && (story ? story->election_step == 0 : coverage.elections == 0);
+    }
 };
 
 std::string cluster_text(const LabReport& report) {

@@ -108,6 +108,10 @@ def test_a_report_has_the_commands_that_repeat_it_and_try_it_on_another_rule(ter
     assert "violate no property" in mended and "not possible with this rule: restart:3" in mended
 
 
+def test_steps_without_an_election_prove_nothing(terminal):
+    assert "nothing was tested" in terminal("sim lab", EXAMPLES / "kafka.cpp", "--steps", "restart:3", code=4)
+
+
 def test_an_election_during_a_start_says_that_the_broker_is_not_alive_yet(terminal, tmp_path):
     (tmp_path / "mine.cpp").write_text(newest_log_rule(2))
 
