@@ -28,11 +28,12 @@ const fs::path directory = fs::path(GLASSLOG_SOURCE_DIR) / "tests/transcripts/cl
 
 // Runs a command line in a shell, and returns the output in the format of a transcript.
 std::string run(const std::string& line) {
-    const std::string command =
-        fmt::format("cd '{}' && glasslog() {{ '{}' \"$@\"; }}; {{ {}; }} 2>&1",
-                    GLASSLOG_SOURCE_DIR,
-                    GLASSLOG_PROGRAM,
-                    line);
+    const std::string command = fmt::format(
+        "export LANG=C.UTF-8; cd '{}' && glasslog() {{ '{}' \"$@\"; }}; "
+        "{{ {}; }} 2>&1",
+        GLASSLOG_SOURCE_DIR,
+        GLASSLOG_PROGRAM,
+        line);
     std::FILE* const pipe = popen(command.c_str(), "r");
     if (pipe == nullptr) return "| cannot start a shell\n";
     std::string output;

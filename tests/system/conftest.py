@@ -48,6 +48,7 @@ import pytest
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
+os.environ["LANG"] = "C.UTF-8"  # The programs would answer in the language of the user.
 pytest.register_assert_rewrite("harness")
 
 # These imports come after the registration, so that their assertions show values.
