@@ -84,7 +84,7 @@ class Glasslog:
     def explore(self, scenario, **options):
         """Searches the seeds of a scenario file, as `glasslog sim explore` does, and shrinks the
         first failure. Keywords are options of that command; the default is `seeds=100`, unless there are `minutes`."""
-        limit = {} if "minutes" in options else {"seeds": 100}
+        limit = {} if options.get("minutes") else {"seeds": 100}
         words = ["explore", scenario, "--first-failure", *self._flags(limit | options)]
         result = self._json(*words, "--json")
         if result["code"] == 1:

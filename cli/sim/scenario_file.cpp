@@ -192,7 +192,9 @@ Expected<sim::Scenario, InputError> read_scenario(const std::string& given, Gues
     std::error_code error;
     const bool is_file = fs::exists(given, error) && !os::is_directory(given);
     Expected<std::string, InputError> path = given;
-    if (!is_file && given.find_first_not_of("0123456789.") == given.npos) {
+    const bool is_number = given.find_first_of("0123456789") == 0 &&
+                           given.find_first_not_of("0123456789.") == given.npos;
+    if (!is_file && is_number) {
         path = numbered_path(given);
     } else if (!is_file && given.find('.') == given.npos && !given.starts_with('/')) {
         path = installed_path(given);
