@@ -306,7 +306,7 @@ private:
     void execute_later(Effects effects, Input input);
     void append_to_log(const Append& append, const Input& input);
     void append_replicated(Input& input);
-    void truncate(Truncate how);
+    void truncate(const Truncate& how);
     void move_back(Offset start);
     void truncate_log(const Truncate& how);
     void truncated(const Expected<void, IoError>& outcome);

@@ -44,13 +44,7 @@ void Replica::save_log_start_if_due() {
 // commit the new records below 20; the test `ALowerHighWatermarkIsSavedBeforeATruncation` checks
 // it. And the old log start would discard them, although this replica has confirmed them; the
 // property `committed-records-recovered` checks it.
-void Replica::truncate(Truncate how) {
-    // Suppose that compaction has removed a=1 for a=2, and that an unclean election takes a=2. The
-    // new leader has a=1, but after a cut this log would have neither. So it is copied again. A
-    // member of the ISR could be elected meanwhile, and keeps what it can. The scenario
-    // `cut-below-the-compacted-end` checks it.
-    if (!how.restart_at && how.end < log_.clean_end() && state()->began_outside_isr)
-        how.end = std::min(how.end, log_.log_start());
+void Replica::truncate(const Truncate& how) {
     const Offset end = how.restart_at.value_or(how.end);
     if (end >= state()->high_watermark && end >= log_.log_start()) return truncate_log(how);
     if (log_.log_start() == log_.log_end()) return move_back(end);

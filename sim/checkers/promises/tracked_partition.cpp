@@ -168,18 +168,15 @@ bool TrackedPartition::is_flush_promise_kept(const TrackedReplica& replica, Offs
 void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Offset log_start) {
     const ReplicaLog& former = replica.log;
     Offset owed = former.high_watermark;
-    const bool is_electable = std::ranges::count(guardians, replica.broker) > 0;
     for (const Loss& loss : losses()) {
-        if (former.batches.empty() || former.batches.back().epoch >= loss.epoch) continue;
-        // If the lost records were compacted, it copies the whole log again (Replica::truncate).
-        const bool may_start_over =
-            !is_electable && loss.from < std::min(fate.compacted_end, former.end);
-        owed = may_start_over ? Offset(0) : std::min(owed, loss.from);
+        if (!former.batches.empty() && former.batches.back().epoch < loss.epoch)
+            owed = std::min(owed, loss.from);
     }
     if (replica.is_unassigned || former.end < std::max(fate.log_start, local_start_max))
         owed = Offset(0);
     // An empty replica that cannot be elected may be on its way back to the leader's log start.
-    if (replica.log_start >= former.end && !is_electable) owed = Offset(0);
+    if (replica.log_start >= former.end && std::ranges::count(guardians, replica.broker) == 0)
+        owed = Offset(0);
     replica.recovery = {replica.damage, owed, replica.synced};
     // A replica that syncs each record before it confirms it owes nothing that a power loss takes.
     const bool is_durable = replica.damage == LossReason::power_loss && replica.flush_messages == 1;
