@@ -620,7 +620,7 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
         position.returned_topic_id = position.is_read_by_id ? position.topic_id : Uuid();
     }
     // Markers after the last record can be from a later leader.
-    if (position.consumed == position.fetched)
+    if (position.consumed == position.fetched && position.fetched_epoch != unknown_epoch)
         position.consumed_epoch = std::max(position.consumed_epoch, position.fetched_epoch);
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
