@@ -156,7 +156,8 @@ void LogReports::warn_of_waiting() {
                trace::LogLevel::warning,
                "broker",
                fmt::format("partition {}-{} has no leader ({} such partitions), because a replica "
-                           "that may have more records is down or damaged; start or repair the "
+                           "that may have more records is down or damaged, or the logs have "
+                           "forked; start or repair the "
                            "brokers {}, and follow the advice in their logs; as a last resort, "
                            "glasslog elect --unclean {}-{} gives up all records that the "
                            "elected replica lacks",

@@ -149,8 +149,8 @@ std::optional<Record> Coordinator::on_timer(const Context& context) {
     state_.timers.set(*id, context.now + timer_retry);
     const Entry& entry = state_.entries.at(*id);
     Record record = decide_on_timer({options_, context, *id, &entry});
-    // Compaction keeps only the last record of an id, so the coordinator's own name the tenant,
-    // too.
+    // Compaction keeps only the last record of an id, so the coordinator's own records name
+    // the tenant, too.
     record.tenant = entry.tenant;
     return record;
 }
