@@ -2,6 +2,7 @@
 
 // The rules for the words of a lesson, in one language.
 
+#include "core/base/text/letter_case.hpp"
 #include "gui/app/parts/composer.hpp"
 #include "gui/stage/model/terms.hpp"
 #include "sim/language/setup.hpp"
