@@ -72,7 +72,7 @@ TEST(StorageConfigTest, DistinguishesBrokersAndControllers) {
 TEST(StorageConfigTest, RejectsInvalidSettings) {
     EXPECT_THAT(read("node.id=1\n").error().text(), HasSubstr("log.dirs=DIRECTORY"));
     EXPECT_THAT(read("log.dirs=/a\nnode.id=-2\n").error().text(), HasSubstr("node.id=-2"));
-    EXPECT_THAT(read("log.dirs=/a\nprocess.roles=zoo\n").error().text(), HasSubstr("'zoo'"));
+    EXPECT_THAT(read("log.dirs=/a\nprocess.roles=zoo\n").error().text(), HasSubstr("roles=zoo"));
 }
 
 TEST(InitialControllersTest, AcceptsTheFormatOfKafka) {
