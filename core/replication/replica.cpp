@@ -254,6 +254,17 @@ void Replica::configure_log() {
 }
 
 void Replica::take_due_role() {
+    if (const Lead* lead = std::get_if<Lead>(&due_role_);
+        lead && lead->is_recovering && !is_leader()) {
+        trace::log(
+            runtime_.trace,
+            trace::LogLevel::warning,
+            "replication",
+            fmt::format(
+                "partition {} is given to this replica by an unclean election; its log ends at {}",
+                storage::partition_directory_name(name()),
+                state()->log_end));
+    }
     std::visit(overloaded{[](std::monostate) {},
                           [this](const Lead& lead) {
                               if (admit_epoch(lead.epoch, lead.self)) run({lead});
