@@ -165,7 +165,7 @@ StatusFinding diagnose_lagging_voter(const client::QuorumView& quorum, NodeId id
                 "NodeDown",
                 fmt::format("controller {} has a new directory, which does not vote", id),
                 fmt::format("if the old one is lost, run glasslog quorum remove {}, and then "
-                            "glasslog quorum add --config FILE",
+                            "glasslog quorum add --config FILE -b HOST:PORT",
                             id)};
     }
     return {true,
@@ -255,12 +255,13 @@ void diagnose_observers(const Inspection& now,
                         const std::set<NodeId>& observers,
                         StatusFindings& found) {
     for (const NodeId id : observers) {
-        found.push_back({false,
-                         "",
-                         fmt::format("controller {} only observes, so the quorum has {}",
-                                     id,
-                                     counted(now.quorum->voters.size(), "voter")),
-                         "to let it vote, run glasslog quorum add --config FILE on its machine"});
+        found.push_back(
+            {false,
+             "",
+             fmt::format("controller {} only observes, so the quorum has {}",
+                         id,
+                         counted(now.quorum->voters.size(), "voter")),
+             "to let it vote, run glasslog quorum add --config FILE -b HOST:PORT on its machine"});
     }
 }
 

@@ -32,6 +32,12 @@ Expected<CopiedBatches, IoError> salvage_from_folder(const std::string& path,
         });
         if (!is_needed) continue;
         const SegmentSurvey survey = TRY(survey_segment(other, segment));
+        if (!survey.bytes) {
+            return Unexpected{
+                IoError{.subject = other.file_of(segment.base, storage::SegmentFile::log),
+                        .detail = "it is missing, but may have the records; copy the whole folder, "
+                                  "or leave this copy out if its replica lacks the file too"}};
+        }
         for (const SurveyedBatch& batch : survey.batches) {
             const ByteView bytes = survey.bytes->view().subspan(batch.position, batch.size);
             const bool is_lost = std::ranges::any_of(plan.lost, [&](const VerifyFinding& lost) {

@@ -16,6 +16,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstdio>
 #include <memory>
 #include <unistd.h>
@@ -173,7 +174,7 @@ std::string objection_to(const LossPlan& plan, const VerifyFlags& flags) {
     }
     if (plan.lost.empty() || has_copies || flags.is_forced) return {};
     return "other replicas may have the damaged records; name a copy of each one's folder after "
-           "this one, or pass --force if there is none";
+           "this one, or pass --force for a sole replica";
 }
 
 ExitCode run_accept_loss(const VerifyFlags& flags) {
@@ -191,6 +192,11 @@ ExitCode run_accept_loss(const VerifyFlags& flags) {
             fmt::format("a node uses {}; stop it first", storage::parent_of(folder)));
     if (!lock) return fail_verify(lock.error().text());
     const auto plan = plan_with_copies(flags.subjects);
+    if (!plan && plan.error().errno_value == EACCES && flags.subjects.size() > 1)
+        return fail_verify(
+            fmt::format("{}\n  this command runs as the owner of {}; chown the copies to that user",
+                        plan.error().text(),
+                        folder));
     if (!plan) return fail_verify(plan.error().text());
     if (const std::string objection = objection_to(*plan, flags); !objection.empty())
         return fail_verify("nothing was changed: " + objection);

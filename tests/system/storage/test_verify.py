@@ -174,14 +174,8 @@ def accept_loss(glasslog, node, *flags, code=0):
 
 
 def copies_of_others(nodes, node, place):
-    """What the page asks for: the seal, and the segment with the damaged offsets."""
-    folders = []
-    for number, other in enumerate(one for one in nodes.nodes if one is not node):
-        folders.append(place / f"copy-{number}/orders-0")
-        folders[-1].mkdir(parents=True)
-        for name in ("seal.deleted", f"{FIRST}.log"):
-            shutil.copy(other.data / "orders-0" / name, folders[-1])
-    return folders
+    return [shutil.copytree(other.data / "orders-0", place / f"copy-{number}/orders-0")
+            for number, other in enumerate(nodes.nodes) if other is not node]
 
 
 def ranges(done, kind):
@@ -219,6 +213,14 @@ def test_records_are_not_given_up_on_the_word_of_a_node(stopped, glasslog):
 
     assert "instead of -b" in accept_loss(glasslog, stopped, "-b", "127.0.0.1:1", code=2).stderr
     assert contents(stopped.data / "orders-0") == before
+
+
+def test_a_copy_without_the_damaged_segment_is_refused(stopped, glasslog, tmp_path):
+    copy = shutil.copytree(stopped.data / "orders-0", tmp_path / "orders-0")
+    (copy / f"{FIRST}.log").unlink()
+    flip(stopped.data / f"orders-0/{FIRST}.log", 100)
+
+    assert f"{FIRST}.log: it is missing" in accept_loss(glasslog, stopped, copy, code=1).stderr
 
 
 def test_a_copy_of_another_folder_supplies_the_records_behind_its_own_damage(stopped, glasslog, tmp_path):
