@@ -118,6 +118,7 @@ def test_an_unclean_election(cluster):
     leader.kill()
     follower.start()
     watched.expect("UncleanElection", is_in_status=False)
+    follower.logged("risky-0 is given to this replica by an unclean election")
 
 
 def test_a_disk_that_hangs_and_fills_up(cluster):
