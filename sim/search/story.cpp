@@ -259,7 +259,7 @@ std::vector<std::string> story_of(const trace::Timeline& timeline) {
     return lines;
 }
 
-std::string causal_shape(const trace::Timeline& timeline) {
+std::string causal_shape(const trace::Timeline& timeline, std::span<const FaultReport> faults) {
     const trace::Event* const symptom = symptom_of(timeline);
     if (symptom == nullptr) return {};
     std::vector<Incident> incidents = trace::incidents_up_to(timeline, symptom->id);
@@ -274,6 +274,11 @@ std::string causal_shape(const trace::Timeline& timeline) {
             if (!injected) change = fmt::format(", then {}", trace::kind_name(event.kind.value()));
             continue;
         }
+        const auto is_idle = [&](const FaultReport& report) {
+            return report.effects == 0 && report.injected_at == one.time &&
+                   kind_of(report.fault).name == injected->name;
+        };
+        if (injected && std::ranges::any_of(faults, is_idle)) continue;
         change.clear();
         fault = injected ? injected->name : std::string(kind_of(FaultOperation::stop).name);
         if (crash)

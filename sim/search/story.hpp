@@ -3,7 +3,9 @@
 // Explains in plain words how the faults of a run lead to its first violation.
 
 #include "core/timeline/snapshot/timeline.hpp"
+#include "sim/faults/fault.hpp"
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,7 +19,8 @@ namespace glasslog::sim {
 std::vector<std::string> story_of(const trace::Timeline& timeline);
 
 // Returns the last fault and the last change before the violation, as in "crash, then
-// log_truncated". Runs in which this differs may have different bugs.
-std::string causal_shape(const trace::Timeline& timeline);
+// log_truncated". Runs in which this differs may have different bugs. Those of `faults` that had no
+// effect do not count.
+std::string causal_shape(const trace::Timeline& timeline, std::span<const FaultReport> faults);
 
 }  // namespace glasslog::sim

@@ -176,7 +176,7 @@ private:
             result.is_diverged = sim::run_scenario(scenario, scenario.seed).hash != run.report.hash;
         trace::Timeline timeline;
         if (result.failure && timeline.append(std::move(run.events)))
-            result.shape = sim::causal_shape(timeline);
+            result.shape = sim::causal_shape(timeline, run.report.faults);
         return line_of(result);
     }
 

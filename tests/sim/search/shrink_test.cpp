@@ -54,7 +54,7 @@ TEST(ShrinkTest, LeavesOneCrashAndTellsHowItLostARecord) {
     for (const char* part : {" crashed.", "an acknowledgement", "became the leader", "lost offset"})
         EXPECT_THAT(text, HasSubstr(part));
     EXPECT_THAT(text, testing::Not(HasSubstr("admin")));
-    EXPECT_EQ(causal_shape(timeline), "crash, then log_truncated");
+    EXPECT_EQ(causal_shape(timeline, {}), "crash, then log_truncated");
 }
 
 TEST(ShrinkTest, DoesNotSlipToALossOfAnotherProducer) {
