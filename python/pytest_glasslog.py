@@ -92,7 +92,7 @@ class Glasslog:
         if result["code"] != 0:
             reason = result.get("refusal") or (
                 f"two runs of {result['diverged']} differ" if result["diverged"]
-                else "inconclusive: a fault or a named property was never tested")
+                else "inconclusive: a fault or a named property was never tested; try more seeds")
             pytest.fail(f"{reason}\n  details: glasslog sim {_command_line(words)}", pytrace=False)
         return result
 

@@ -84,7 +84,10 @@ std::string Tally::inconclusive_text() const {
     }
     for (const auto& [line, count] : chaos.injected) {
         if (count == 0)
-            text += fmt::format("  inconclusive: no seed injected a fault of 'chaos {}'\n", line);
+            text += fmt::format(
+                "  inconclusive: the line 'chaos {}' never struck; use more --seeds, make it "
+                "likelier, or remove it\n",
+                line);
     }
     return text;
 }

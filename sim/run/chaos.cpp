@@ -2,12 +2,16 @@
 
 #include "core/base/random.hpp"
 #include "core/protocol/api.hpp"
+#include "core/protocol/messages/partitions/fetch.hpp"
+#include "core/trace/kinds/client.hpp"
 #include "core/trace/kinds/network.hpp"
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 #include "sim/language/timeouts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -17,6 +21,33 @@ namespace {
 
 // The time between the two faults of a pair.
 constexpr Duration pair_gap_max = Duration::milliseconds(300);
+
+// A program reacts to a response within a few system calls, or after work that takes a tenth of a
+// second. So the delay of a fault is drawn below this time, doubled a random number of times.
+constexpr Duration reaction_time_min = Duration::microseconds(16);
+constexpr std::uint64_t reaction_doublings_max = 13;
+
+// What a line on messages has waited for.
+struct AimedMessage {
+    NodeId peer;  // no_node if it is not known
+    Instant time;
+};
+
+// Most responses to Fetch are empty, so their receipt counts only if they bring records.
+std::optional<AimedMessage> aimed_message(const Chaos& chaos, const trace::Event& event) {
+    const bool is_of_receipt = chaos.event == receipt_word;
+    if (is_of_receipt && protocol::ApiKey{chaos.api_key} == protocol::FetchRequest::key) {
+        if (event.kind.value() != trace::kinds::RecordConsumed::kind.number) return std::nullopt;
+        return AimedMessage{no_node, event.time};
+    }
+    const auto sent = trace::decode<trace::kinds::MessageSent>(event);
+    if (!sent || sent->api_key != chaos.api_key || sent->to == no_node ||
+        sent->is_response == (chaos.event == request_word))
+        return std::nullopt;
+    if (!is_of_receipt) return AimedMessage{sent->to, event.time};
+    if (sent->due_ns < 0) return std::nullopt;
+    return AimedMessage{sent->to, Instant() + Duration::nanoseconds(sent->due_ns)};
+}
 
 // Loads talk only to servers, and few of them to controllers.
 std::vector<std::string> peers_of(const Chaos& chaos, const Scenario& scenario) {
@@ -35,19 +66,27 @@ FaultStep random_fault(const FaultKind& kind, const std::string& target, Duratio
     return step;
 }
 
+// The words keep the order of the line, so that its author recognizes it.
 std::string name_of(const Chaos& chaos) {
-    std::string name;
+    std::vector<std::string_view> kinds;
     for (const ChaosKind& kind : chaos.kinds)
-        name += fmt::format("{}{}", name.empty() ? "" : ", ", kind.fault->name);
-    name += fmt::format(" on {}", trace::spelling(chaos.targets));
-    if (!chaos.event.empty()) name += " at " + chaos.event;
-    if (chaos.api_key >= 0) name += " " + protocol::api_name(protocol::ApiKey{chaos.api_key});
-    if (chaos.from > Duration()) name += " from " + duration_text(chaos.from);
-    return name;
+        kinds.push_back(kind.fault->name);
+    const std::string from = "from " + duration_text(chaos.from);
+    const std::string occasion =
+        chaos.api_key >= 0 ? fmt::format("on {} {}",
+                                         chaos.event,
+                                         protocol::api_name(protocol::ApiKey{chaos.api_key}))
+                           : "on event " + chaos.event;
+    const bool is_of_times = chaos.event.empty();
+    return fmt::format("{} … {} … {}on {}",
+                       is_of_times ? from : occasion,
+                       fmt::join(kinds, ", "),
+                       is_of_times || chaos.from == Duration() ? "" : from + " … ",
+                       trace::spelling(chaos.targets));
 }
 
 std::string name_of(const TimedFault& fault) {
-    return fmt::format("{} at {}", print(Step(fault.step)), duration_text(fault.time));
+    return fmt::format("at {} {}", duration_text(fault.time), print(Step(fault.step)));
 }
 
 void ChaosPlay::begin(const Scenario& scenario) {
@@ -193,12 +232,10 @@ void ChaosPlay::see(const trace::Event& event) {
 // strikes the link of the message. The faults of one line strike together, so they take one place
 // in its budget.
 void ChaosPlay::see_message(Line& line, const trace::Event& event) {
-    const auto sent = trace::decode<trace::kinds::MessageSent>(event);
-    if (!sent || sent->api_key != line.chaos.api_key || sent->to == no_node ||
-        sent->is_response != (line.chaos.event == response_word))
-        return;
+    const std::optional<AimedMessage> message = aimed_message(line.chaos, event);
+    if (!message) return;
     std::string node = world_.name_of(event.node);
-    std::string peer = world_.name_of(sent->to);
+    std::string peer = message->peer == no_node ? node : world_.name_of(message->peer);
     if (std::ranges::count(line.nodes, node) == 0) std::swap(node, peer);
     const auto target = std::size_t(std::ranges::find(line.nodes, node) - line.nodes.begin());
     const ChaosKind& kind = line.chaos.kinds.front();
@@ -208,7 +245,13 @@ void ChaosPlay::see_message(Line& line, const trace::Event& event) {
     line.waits_for_message = !line.chaos.is_once;
     // A `chaos at` line cannot name a client of the simulator itself.
     if (peer == node || peer == "admin" || peer == "operator") peer = other_nodes_word;
-    world_.at(event.time + Duration::nanoseconds(1), [this, &line, target, peer] {
+    Duration delay = Duration::nanoseconds(1);
+    if (line.chaos.event == receipt_word) {
+        const std::uint64_t bound = std::uint64_t(reaction_time_min.nanoseconds())
+                                    << draw(line, "scale", kind, reaction_doublings_max + 1);
+        delay = delay + Duration::nanoseconds(std::int64_t(draw(line, "delay", kind, bound)));
+    }
+    world_.at(message->time + delay, [this, &line, target, peer] {
         // The faults count as one, which lasts as long as the longest.
         const std::string& name = line.nodes[target];
         Instant healed;

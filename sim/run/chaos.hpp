@@ -22,8 +22,8 @@ namespace glasslog::sim {
 // FaultKind::in_chaos.
 FaultStep random_fault(const FaultKind& kind, const std::string& target, Duration lasting);
 
-// Returns a name for reports, which the strategies of a search do not change: "crash, pause on
-// brokers".
+// Returns a name for reports, which the strategies of a search do not change: "from 1s …
+// crash, pause … on brokers".
 std::string name_of(const Chaos& chaos);
 std::string name_of(const TimedFault& fault);
 

@@ -213,7 +213,7 @@ std::string Summary::progress() const {
     const std::string reached = breadth_.is_empty()
                                     ? fmt::format("{} of {} took effect",
                                                   std::ranges::count_if(effects, has_effect),
-                                                  counted(effects.size(), "fault"))
+                                                  counted(effects.size(), "kind") + " of fault")
                                     : breadth_.progress();
     return fmt::format("{}, {} simulated, coverage {}, {}, {}",
                        counted(runs_.size(), "run"),
@@ -235,7 +235,8 @@ std::string Summary::text_of(const Finding& finding) {
     }
     std::ranges::stable_sort(shapes, std::greater(), &Group::count);
     if (!shapes.empty())
-        text += "  by shape, which is the last fault and the last change after it:\n";
+        text +=
+            "  by shape, which is the last fault with an effect and the last change after it:\n";
     for (std::size_t i = 0; i < std::min(shapes.size(), shown_shapes_max); ++i) {
         const RunResult& run = shapes[i]->first;
         text += fmt::format("    {} after {}; the first: {}seed {}{}\n",

@@ -79,8 +79,8 @@ public:
 
     std::uint64_t run_count() const { return runs_.size(); }
 
-    // Returns a line such as "312 runs, 72 min simulated, coverage 840, 12 of 13 faults took
-    // effect, 1 failure".
+    // Returns a line such as "312 runs, 72 min simulated, coverage 840, 12 of 13 kinds of fault
+    // took effect, 1 failure".
     std::string progress() const;
 
     std::string text(sim::Detail detail = sim::Detail::brief) const;

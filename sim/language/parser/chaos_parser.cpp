@@ -124,10 +124,12 @@ Read<void> take_kind_of_event(TokenReader& line, Chaos& chaos) {
     return {};
 }
 
-// Parses "event truncation", "request Produce" or "response Produce".
+// Parses "event truncation", "request Produce", "response Produce" or "receipt Produce".
 Read<void> take_occasion(TokenReader& line, Chaos& chaos) {
-    chaos.event =
-        TRY(line.take_one_of({"event", std::string(request_word), std::string(response_word)}));
+    chaos.event = TRY(line.take_one_of({"event",
+                                        std::string(request_word),
+                                        std::string(response_word),
+                                        std::string(receipt_word)}));
     std::vector<std::string> names;
     if (chaos.event == "event") {
         names = event_words();

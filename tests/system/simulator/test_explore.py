@@ -106,7 +106,17 @@ def test_what_is_requested_but_never_happens_is_reported(terminal, scenario):
     terminal("sim run --seeds 1..2", scenario, code=4)
 
     append(scenario, "chaos on event torn-tail chance 50% pause node")
-    assert "'random pause' had no effect" in terminal("sim explore scenarios --seeds 2", code=4)
+    report = terminal("sim explore scenarios --seeds 2", code=4)
+    assert "'random pause' had no effect" in report
+    assert "'chaos on event torn-tail … pause … on servers' never struck; use more --seeds" in report
+
+
+def test_a_fault_without_effect_is_not_the_shape_of_a_failure(terminal, tmp_path):
+    (tmp_path / "idle.scenario").write_text(
+        f"{CALM}at 3200ms crash b1 for 700ms\nat 3500ms cut p | b1 for 1us\n"
+        "expect acked(p) == 0\n")
+
+    assert "1 run after crash" in terminal("sim explore idle.scenario --seeds 1", code=1)
 
 
 @pytest.mark.quick
