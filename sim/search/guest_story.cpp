@@ -2,20 +2,19 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/protocol/api.hpp"
-#include "core/protocol/messages/groups/offset_commit.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
-#include "core/protocol/messages/transactions/end_txn.hpp"
-#include "core/protocol/messages/transactions/txn_offset_commit.hpp"
 #include "core/timeline/query/event_index.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/guest.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <deque>
 #include <map>
 #include <set>
+#include <utility>
 
 namespace glasslog::sim {
 namespace {
@@ -24,10 +23,21 @@ constexpr std::size_t deeds_before_fault = 4;
 constexpr std::size_t deeds_after_start = 3;
 constexpr std::size_t lines_before_failure = 6;
 
-bool changes_something(std::int16_t api_key) {
-    const protocol::ApiKey key{api_key};
-    return key == protocol::ProduceRequest::key || key == protocol::OffsetCommitRequest::key ||
-           key == protocol::TxnOffsetCommitRequest::key || key == protocol::EndTxnRequest::key;
+// The connection and the position of a request.
+using RequestPlace = std::pair<std::int64_t, std::int64_t>;
+
+// Returns the requests that were dropped, and that no retransmission has delivered.
+std::set<RequestPlace> lost_requests(const trace::Timeline& timeline) {
+    std::set<RequestPlace> lost;
+    for (const trace::Event& event : timeline.events()) {
+        const auto dropped = trace::decode<trace::kinds::MessageDropped>(event);
+        if (dropped && dropped->is_from_opener)
+            lost.emplace(dropped->connection, dropped->position);
+        const auto arrived = trace::decode<trace::kinds::MessageDelivered>(event);
+        if (arrived && arrived->is_from_opener)
+            lost.erase({arrived->connection, arrived->position});
+    }
+    return lost;
 }
 
 // The frames of a stack trace would crowd out its message.
@@ -39,7 +49,7 @@ std::string deed_of_line(const std::string& line) {
 }
 
 // Continues a sentence that begins with the guest. It is empty for an event without interest.
-std::string deed_of_guest(const trace::Event& event, const trace::Snapshot& names) {
+std::string deed_of_guest(const trace::Event& event) {
     if (const auto line = trace::decode<trace::kinds::GuestPrinted>(event))
         return deed_of_line(line->text);
     if (const auto read = trace::decode<trace::kinds::RecordConsumed>(event)) {
@@ -50,16 +60,13 @@ std::string deed_of_guest(const trace::Event& event, const trace::Snapshot& name
                            read->topic,
                            read->partition);
     }
-    const auto sent = trace::decode<trace::kinds::MessageSent>(event);
-    if (!sent || !changes_something(sent->api_key)) return {};
-    return fmt::format("sent {} to {}",
-                       protocol::api_name(protocol::ApiKey{sent->api_key}),
-                       names.node_name(sent->to));
+    return {};
 }
 
 class GuestChronicle {
 public:
-    explicit GuestChronicle(const trace::Snapshot& names) : names_(names) {}
+    GuestChronicle(const trace::Snapshot& names, std::set<RequestPlace> lost)
+        : names_(names), lost_(std::move(lost)) {}
 
     void see(const trace::Event& event) {
         const auto start = trace::decode<trace::kinds::NodeStarted>(event);
@@ -86,7 +93,11 @@ public:
         if (event.kind.value() == trace::kinds::NodeCrashed::kind.number) see_crash(name);
         if (const auto exit = trace::decode<trace::kinds::GuestExited>(event))
             see_exit(name, event, exit->cause);
-        note(name, event, deed_of_guest(event, names_));
+        if (const auto batch = trace::decode<trace::kinds::RecordProduced>(event))
+            guests_[name].written.insert(fmt::format("{}-{}", batch->topic, batch->partition));
+        if (const auto sent = trace::decode<trace::kinds::MessageSent>(event))
+            see_request(name, event, *sent);
+        note(name, event, deed_of_guest(event));
     }
 
     void see_fault(const trace::Event& event) {
@@ -109,8 +120,9 @@ private:
     struct Guest {
         std::deque<trace::Incident> deeds;
         std::deque<trace::Incident> lines;
-        std::size_t owed_count = 0;  // The first deeds after a restart are shown.
-        bool is_struck = false;      // by a fault that this process has survived
+        std::set<std::string> written;  // the partitions of its next Produce request
+        std::size_t owed_count = 0;     // The first deeds after a restart are shown.
+        bool is_struck = false;         // by a fault that this process has survived
     };
 
     void note(const std::string& name, const trace::Event& event, const std::string& deed) {
@@ -124,6 +136,26 @@ private:
         remember(own.deeds, incident, deeds_before_fault);
         if (event.kind.value() == trace::kinds::GuestPrinted::kind.number)
             remember(own.lines, incident, lines_before_failure);
+    }
+
+    // A retransmission is no deed of the guest.
+    void see_request(const std::string& name,
+                     const trace::Event& event,
+                     const trace::kinds::MessageSent& sent) {
+        const protocol::ApiKey key{sent.api_key};
+        const std::string api = protocol::api_name(key);
+        const RequestPlace place{sent.connection, sent.position};
+        if (std::ranges::count(changing_apis, api) == 0 || !sent_.insert(place).second) return;
+        std::set<std::string> partitions;
+        if (key == protocol::ProduceRequest::key) partitions.swap(guests_[name].written);
+        note(name,
+             event,
+             fmt::format("sent {}{}{} to {}{}",
+                         api,
+                         partitions.empty() ? "" : " for ",
+                         fmt::join(partitions, ", "),
+                         names_.node_name(sent.to),
+                         lost_.contains(place) ? ", but it never arrived" : ""));
     }
 
     void see_crash(const std::string& name) {
@@ -167,6 +199,8 @@ private:
     }
 
     const trace::Snapshot& names_;
+    std::set<RequestPlace> lost_;
+    std::set<RequestPlace> sent_;
     std::map<std::string, Guest> guests_;
     std::map<std::string, std::string> members_;  // the guest of each member id
     std::set<std::string> crashed_members_;
@@ -188,7 +222,7 @@ std::vector<trace::Incident> guest_incidents(const trace::Timeline& timeline,
     for (const trace::Incident& one : incidents) {
         if (one.sort == trace::Incident::Sort::fault) faults.insert(one.id);
     }
-    GuestChronicle chronicle(names);
+    GuestChronicle chronicle(names, lost_requests(timeline));
     for (const trace::Event& event : std::span(timeline.events()).first(end)) {
         chronicle.see(event);
         if (faults.contains(event.id)) chronicle.see_fault(event);

@@ -178,15 +178,20 @@ private:
 
     // A fault that is aimed at a request misses it once an earlier fault is removed, because a
     // `chaos at` line keeps its time. So the lines that aim are first tried on their own.
+    // A line that strikes at the first request is tried first, because it also hits a changed
+    // program.
     void isolate_chaos_line() {
-        for (std::size_t at = 0; at < best_.chaos.size(); ++at) {
-            if (best_.chaos[at].api_key < 0) continue;
-            const bool is_enough = attempt([at](Scenario& scenario) {
-                scenario.chaos = {scenario.chaos[at]};
-                scenario.chaos.front().is_swarm = false;
-                scenario.timed_faults.clear();
-            });
-            if (is_enough) return;
+        for (const bool is_certain : {true, false}) {
+            for (std::size_t at = 0; at < best_.chaos.size(); ++at) {
+                Chaos line = best_.chaos[at];
+                line.is_swarm = false;
+                line.percent = is_certain && line.is_once ? 100 : line.percent;
+                const auto isolate = [&line](Scenario& scenario) {
+                    scenario.chaos = {line};
+                    scenario.timed_faults.clear();
+                };
+                if (line.api_key >= 0 && attempt(isolate)) return;
+            }
         }
     }
 
@@ -316,10 +321,14 @@ private:
         }
     }
 
+    // The faults of guests keep their times. A rounded one could come before the request that it
+    // was aimed at, and the story would lack that request.
     void shrink_times() {
         for (std::size_t at = 0; at < best_.timed_faults.size(); ++at) {
-            close_gap_before(at);
-            round([at](Scenario& one) -> Duration& { return one.timed_faults[at].time; });
+            if (!has_guests(best_)) {
+                close_gap_before(at);
+                round([at](Scenario& one) -> Duration& { return one.timed_faults[at].time; });
+            }
             round([at](Scenario& one) -> Duration& { return *one.timed_faults[at].step.lasting; });
         }
     }
