@@ -1,5 +1,6 @@
 // glasslog sim test: finds the failures of the user's own programs, without a scenario.
 
+#include "cli/common/messages.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/search.hpp"
 #include "cli/sim/explore/shrinking.hpp"
@@ -24,6 +25,9 @@ namespace {
 constexpr const char* test_command_name = "sim test";
 constexpr const char* default_test_seeds = "100";
 constexpr int rehearsals_max = 3;
+
+// Each run uses half of the `chaos` lines, so that an early fault does not always hide a later one.
+constexpr sim::Strategy test_strategy = sim::Strategy::swarm;
 
 constexpr const char* test_footer =
     "The programs run unchanged, and reach the brokers at localhost:9092 or\n"
@@ -181,12 +185,13 @@ public:
     Expected<std::optional<TestOutcome>, InputError> run() {
         fmt::print(stderr, "running without faults, to learn the topics and requests\n");
         sim::Scenario scenario = TRY(planned_scenario(survey_text(plan_)));
-        sim::RunReport report = sim::run_scenario(scenario, scenario.seed);
+        Rehearsal rehearsal = rehearse(scenario);
+        const sim::RunReport& report = rehearsal.report;
         for (int count = 0; count < rehearsals_max && report.code != sim::RunCode::refused;
              ++count) {
             if (!add_wanted_topics(plan_, report.guests) && count > 0) break;
             scenario = TRY(planned_scenario(rehearsal_text(plan_)));
-            report = sim::run_scenario(scenario, scenario.seed);
+            rehearsal = rehearse(scenario);
         }
         const std::string& tested = scenario.loads.front().client;
         stem_ = flags_.out + "/" + tested;
@@ -197,9 +202,11 @@ public:
                        printable_line(report.verdict));
             return std::optional(TRY(explain(scenario, 1)));
         }
-        const std::string text = search_text(plan_, report);
+        const std::string text = search_text(plan_, rehearsal);
         if (flags_.only_prints) {
-            fmt::print("{}", text);
+            fmt::print("# Explore it with at least {} seeds, so that every line strikes.\n{}",
+                       default_test_seeds,
+                       text);
             return std::optional<TestOutcome>();
         }
         std::int64_t fetched = 0;
@@ -221,8 +228,7 @@ private:
         std::optional<ExitCode> stop;
         {
             HeldSignals signals;
-            const Exploration exploration{{{stem_ + ".scenario", scenario}},
-                                          sim::Strategy::uniform};
+            const Exploration exploration{{{stem_ + ".scenario", scenario}}, test_strategy};
             stop = run_search(test_command_name, flags, exploration, signals, summary);
         }
         const std::uint64_t count = summary.run_count();
@@ -234,7 +240,7 @@ private:
         }
         if (code == ExitCode::failed) {
             const std::uint64_t seed = summary.first_failures().front().key.seed;
-            return explain(*sim::vary(scenario, sim::Strategy::uniform, seed), count);
+            return explain(*sim::vary(scenario, test_strategy, seed), count);
         }
         // Some lines strike in only a few runs, so a short search need not have used them all.
         if (summary.fault_count() == 0)

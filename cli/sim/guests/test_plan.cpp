@@ -1,11 +1,15 @@
 #include "cli/sim/guests/test_plan.hpp"
 
+#include "core/base/check.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/api.hpp"
+#include "core/trace/kinds/client.hpp"
+#include "core/trace/kinds/node.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/search/guest_story.hpp"
 #include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
@@ -26,6 +30,13 @@ constexpr std::size_t guest_name_bytes_max = 20;
 // The faults begin when the cluster has had time to create the topics.
 constexpr const char* first_fault_time = "500ms";
 
+// Without `once`, a line would strike this often in a hundred runs.
+constexpr std::int64_t line_strikes_max = 150;
+
+// This is the same limit for all lines that kill one program. A consumer that has died is often
+// idle until the faults end, so with more deaths, the early ones would hide all later requests.
+constexpr std::int64_t program_deaths_max = 500;
+
 struct AimedFault {
     std::string_view api;
     const char* occasion;
@@ -34,33 +45,28 @@ struct AimedFault {
     const char* question;
 };
 
-// What a process has sent still arrives after its crash, unless the connection is reset as well.
-constexpr const char* death_before_request = "reset node, crash node for 500ms..1s";
+constexpr const char* death = "crash node for 500ms..1s";
 
-constexpr AimedFault aimed_faults[]{
+// These are aimed at each of sim::changing_apis. What a process has sent still arrives after its
+// crash, unless the connection is reset as well.
+constexpr AimedFault deaths_at_request[]{
+    {{},
+     "request",
+     "reset node, crash node for 500ms..1s",
+     "guests",
+     "it dies before the request arrives"},
+    {{}, "response", death, "guests", "it dies after the request has arrived"},
+    {{}, "receipt", death, "guests", "it dies after the response"}};
+
+constexpr AimedFault death_after_records{
+    "Fetch", "receipt", death, "guests", "it dies after it has received records"};
+
+constexpr AimedFault other_aimed_faults[]{
     {"Produce", "response", "reset node", "guests", "an acknowledgement is lost"},
     {"Produce", "request", "cut node for 1s..4s", "guests", "a write is delayed"},
-    {"Produce", "response", "crash node for 500ms..1s", "guests", "a program dies after a write"},
     {"Produce", "response", "crash node for 1s..2s", "brokers", "a leader dies after a write"},
-    {"OffsetCommit", "response", "crash node for 500ms..1s", "guests", "it dies after a commit"},
     {"OffsetCommit", "request", "reset node", "guests", "a commit is lost"},
-    {"OffsetCommit", "request", death_before_request, "guests", "it dies before a commit"},
-    {"TxnOffsetCommit",
-     "response",
-     "crash node for 500ms..1s",
-     "guests",
-     "it dies in a transaction"},
-    {"EndTxn", "response", "reset node", "guests", "the end of a transaction is in doubt"},
-    {"ShareAcknowledge",
-     "response",
-     "crash node for 500ms..1s",
-     "guests",
-     "it dies after an acknowledgement"},
-    {"ShareAcknowledge",
-     "request",
-     death_before_request,
-     "guests",
-     "it dies before an acknowledgement"}};
+    {"EndTxn", "response", "reset node", "guests", "the end of a transaction is in doubt"}};
 
 // Returns "shop" and "sell" for "python3 -u bin/shop.py sell", and "Billing" for "java -cp lib/*
 // com.example.Billing".
@@ -157,32 +163,57 @@ std::string setup_text(const TestPlan& plan,
     return text;
 }
 
-std::int64_t count_requests(std::span<const sim::GuestSummary> guests, std::string_view api) {
-    const protocol::ApiKey key =
-        std::ranges::find(protocol::apis(), api, &protocol::Api::name)->key;
-    std::int64_t sum = 0;
-    for (const sim::GuestSummary& guest : guests) {
-        const auto count = guest.request_counts.find(static_cast<std::int16_t>(key));
-        sum += count == guest.request_counts.end() ? 0 : count->second;
-    }
-    return sum;
+// Counts the occasions for a fault at this API. Services and checkers get no faults.
+std::int64_t count_occasions(const Rehearsal& rehearsal,
+                             const sim::GuestSummary& guest,
+                             std::string_view api) {
+    if (guest.role != sim::GuestRole::application) return 0;
+    const auto count_in = [](const auto& counts, const auto& key) {
+        return counts.contains(key) ? counts.at(key) : 0;
+    };
+    if (api == death_after_records.api) return count_in(rehearsal.receipt_counts, guest.name);
+    const auto found = std::ranges::find(protocol::apis(), api, &protocol::Api::name);
+    CHECK(found != protocol::apis().end(), "unknown API {}", api);
+    return count_in(guest.request_counts, static_cast<std::int16_t>(found->key));
 }
 
-// Each line is active in every other run. Its chance lets it strike in most of these, at any of the
-// requests.
-std::string aimed_lines(std::span<const sim::GuestSummary> guests) {
-    std::string text;
-    for (const AimedFault& aim : aimed_faults) {
-        const std::int64_t count = count_requests(guests, aim.api);
-        if (count == 0) continue;
-        text += fmt::format("chaos    on {} {} chance {}% once swarm {} on {}   # {}\n",
-                            aim.occasion,
-                            aim.api,
-                            std::clamp<std::int64_t>(150 / count, 1, 60),
-                            aim.fault,
-                            aim.targets,
-                            aim.question);
+// The chance lets the line strike at any of the requests, and leaves room for the other deaths.
+std::string aimed_line(const Rehearsal& rehearsal,
+                       const AimedFault& aim,
+                       std::span<const AimedFault> rivals) {
+    std::int64_t count = 0;
+    std::int64_t strikes = line_strikes_max;
+    for (const sim::GuestSummary& guest : rehearsal.report.guests) {
+        const auto occasions = [&](const AimedFault& one) {
+            return count_occasions(rehearsal, guest, one.api);
+        };
+        if (occasions(aim) == 0) continue;
+        count += occasions(aim);
+        const std::int64_t rival_count = std::ranges::count_if(rivals, occasions);
+        if (rival_count > 0) strikes = std::min(strikes, program_deaths_max / rival_count);
     }
+    if (count == 0) return {};
+    return fmt::format("chaos    on {} {} chance {}% once swarm {} on {}   # {}\n",
+                       aim.occasion,
+                       aim.api,
+                       std::clamp<std::int64_t>((strikes + count - 1) / count, 1, 60),
+                       aim.fault,
+                       aim.targets,
+                       aim.question);
+}
+
+std::string aimed_lines(const Rehearsal& rehearsal) {
+    std::vector<AimedFault> deaths;
+    for (const std::string_view api : sim::changing_apis) {
+        for (const AimedFault& aim : deaths_at_request)
+            deaths.emplace_back(aim).api = api;
+    }
+    deaths.push_back(death_after_records);
+    std::string text;
+    for (const AimedFault& aim : deaths)
+        text += aimed_line(rehearsal, aim, deaths);
+    for (const AimedFault& aim : other_aimed_faults)
+        text += aimed_line(rehearsal, aim, {});
     return text;
 }
 
@@ -257,8 +288,22 @@ std::string rehearsal_text(const TestPlan& plan) {
            fmt::format("end      at {}\n", sim::duration_text(plan.duration_max));
 }
 
-std::string search_text(const TestPlan& plan, const sim::RunReport& rehearsal) {
-    const std::span<const sim::GuestSummary> guests = rehearsal.guests;
+Rehearsal rehearse(const sim::Scenario& scenario) {
+    Rehearsal rehearsal;
+    std::map<NodeId, std::string> names;
+    sim::RunOptions options;
+    options.observe = [&](const trace::Event& event) {
+        if (const auto start = trace::decode<trace::kinds::NodeStarted>(event))
+            names[event.node] = start->name;
+        if (event.kind.value() == trace::kinds::RecordConsumed::kind.number)
+            ++rehearsal.receipt_counts[names[event.node]];
+    };
+    rehearsal.report = sim::run_scenario(scenario, scenario.seed, std::move(options));
+    return rehearsal;
+}
+
+std::string search_text(const TestPlan& plan, const Rehearsal& rehearsal) {
+    const std::span<const sim::GuestSummary> guests = rehearsal.report.guests;
     Duration end = search_time_min;
     bool has_acked = false;
     for (const sim::GuestSummary& guest : guests) {
@@ -278,11 +323,11 @@ std::string search_text(const TestPlan& plan, const sim::RunReport& rehearsal) {
     };
     // A program that skips records without any fault means to do so.
     const bool reads_everything =
-        std::ranges::any_of(rehearsal.properties, [](const sim::PropertyResult& one) {
+        std::ranges::any_of(rehearsal.report.properties, [](const sim::PropertyResult& one) {
             return one.property == &sim::property::at_least_once &&
                    one.standing == sim::Standing::held;
         });
-    std::string text = setup_text(plan, options_of) + aimed_lines(guests) + random_lines(end);
+    std::string text = setup_text(plan, options_of) + aimed_lines(rehearsal) + random_lines(end);
     if (has_acked && !plan.is_lenient) text += "always   acked-records-kept\n";
     if (reads_everything && !plan.is_lenient) text += "always   at-least-once\n";
     if (plan.demands_exactly_once) text += "always   written-once\n";

@@ -46,7 +46,14 @@ bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests
 // A whole run without faults. No program starts again in it, so one that always fails is noticed.
 std::string rehearsal_text(const TestPlan& plan);
 
+struct Rehearsal {
+    sim::RunReport report;
+    std::map<std::string, std::int64_t> receipt_counts;  // how often each guest has got records
+};
+
+Rehearsal rehearse(const sim::Scenario& scenario);
+
 // The run with faults.
-std::string search_text(const TestPlan& plan, const sim::RunReport& rehearsal);
+std::string search_text(const TestPlan& plan, const Rehearsal& rehearsal);
 
 }  // namespace glasslog::cli

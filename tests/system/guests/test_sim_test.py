@@ -1,6 +1,7 @@
 """`glasslog sim test` and the plugin for pytest, with the shop of docs/examples/guests."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -76,6 +77,56 @@ def test_a_saved_failure_keeps_its_aim_and_says_why_the_group_waits(shop):
 
     assert "on request OffsetCommit" in shop("sim run --print", found["scenario"])
     assert any("has waited until now" in line and "session has timed out" in line for line in found["story"])
+
+
+# Each program leaves the file `weak` for a moment, and is safe at all other times.
+WEAK_SPOTS = {
+    "after-a-response": "p.produce('parcels', 'a'); p.flush()\n    with weak(): time.sleep(0.002)",
+    "after-records": "with weak(): time.sleep(0.002)",
+}
+
+
+@pytest.mark.parametrize("name", WEAK_SPOTS)
+def test_a_crash_is_aimed_at_each_weak_spot(shop, name):
+    (shop.folder / "weak.py").write_text(PRELUDE + f"""import contextlib, os
+assert not os.path.exists("weak"), "it has died in its weak spot"
+@contextlib.contextmanager
+def weak():
+    open("weak", "w").close(); yield; os.remove("weak")
+p = Producer(BROKER | {{"enable.idempotence": True}})
+c = reader(); c.assign([TopicPartition("orders", 0)])
+for message in messages(c):
+    {WEAK_SPOTS[name]}""")
+
+    found = search(shop, "weak.py", "--service=python3 till.py", "--seeds=20", "--shrink-seconds=0", code=1)
+
+    assert "it has died in its weak spot" in found["verdict"]
+
+
+DUAL_WRITE = """import os
+p = Producer(BROKER | {"enable.idempotence": True})
+c = reader(); c.assign([TopicPartition("orders", 0)])
+for message in messages(c):
+    seen = f"seen-{message.value().decode()}"
+    if not os.path.exists(seen):
+        open(seen, "w").close()
+        p.produce("parcels", message.value()); p.flush()
+    c.commit(message)"""
+
+
+def test_a_write_that_never_arrives_is_found_and_told(shop):
+    (shop.folder / "dual.py").write_text(PRELUDE + DUAL_WRITE)
+
+    found = search(shop, "dual.py", "--service=python3 till.py", "--check=python3 audit.py parcels", "--seeds=20",
+                   code=1)
+
+    assert re.search(r"dual sent Produce for parcels-0 to b., but it never arrived", found["text"])
+
+
+def test_the_pinned_crash_hits_a_changed_program(shop):
+    shutil.copy(shop.folder / "mistakes/new_invoice.py", shop.folder / "billing.py")
+
+    assert "an order is repeated in invoices" in shop("sim run pinned.scenario", code=1)
 
 
 def test_the_mended_shop_passes(shop, options):
