@@ -5,6 +5,7 @@
 #include "cli/kafka/tools/running.hpp"
 #include "cli/node/zookeeper/habits.hpp"
 #include "cli/sim/aborts.hpp"
+#include "cli/sim/explore/results.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/protocol/software.hpp"
 
@@ -149,7 +150,10 @@ ExitCode run_command(const Words& given) {
     App app(overview, "glasslog");
     app.require_subcommand(1);
     app.footer(main_examples);
-    app.set_version_flag("--version", glasslog::cli::version_text(GLASSLOG_VERSION));
+    // The name of the build takes a reading of the whole program, which other commands are spared.
+    const bool asks_version = !given.empty() && given.front() == "--version";
+    const std::string version = asks_version ? glasslog::cli::build_name() : GLASSLOG_VERSION;
+    app.set_version_flag("--version", glasslog::cli::version_text(version));
     glasslog::cli::Action action;
     add_commands(app, action);
     Words words = given;

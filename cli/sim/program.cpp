@@ -15,7 +15,8 @@ int simulator_main(int argc, char** argv, const sim::Extensions& extensions) {
         footer += fmt::format("\n  {:<18} {}", extension.name, extension.about);
     CLI::App app("Glasslog's simulator, with extensions.", program_name());
     app.require_subcommand(1)->footer(footer);
-    app.set_version_flag("--version", version_text(GLASSLOG_VERSION));
+    const bool asks_version = argc > 1 && std::string_view(argv[1]) == "--version";
+    app.set_version_flag("--version", version_text(asks_version ? build_name() : GLASSLOG_VERSION));
     CLI::App* command = app.add_subcommand("sim", "Run, explore, shrink and replay scenarios");
     command->require_subcommand(1)->footer(footer);
     Action action;

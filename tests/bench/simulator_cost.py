@@ -32,7 +32,7 @@ def count(program, *words):
 
 
 def work(program, *words):
-    return count(program, *words) - count(program, "--version")
+    return count(program, *words) - count(program, "--help")
 
 
 def simulated_second(program):

@@ -49,6 +49,6 @@ def test_an_unknown_extension_is_rejected(terminal, tmp_path):
 
 @pytest.mark.quick
 def test_the_citation_has_the_version_of_the_program(terminal):
-    version = terminal("--version").split()[1]
+    version = terminal("--version").split()[1].partition("+")[0]
 
     assert f"version: {version}" in (ROOT / "CITATION.cff").read_text().splitlines()
