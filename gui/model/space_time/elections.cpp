@@ -97,7 +97,9 @@ void Elections::note_campaign(Voter& voter, const kinds::QuorumRoleChanged& next
     if (!voter.campaigns.empty())
         voter.campaigns.back().end = std::min(voter.campaigns.back().end, time);
     if (has_won) {
-        voter.campaigns.back().end = time + victory_shown;
+        // The trace of a direct world lacks the answers, and its winner must not show one vote.
+        const bool is_counted = !voter.campaigns.back().answers.empty() || voters_.size() == 1;
+        if (is_counted) voter.campaigns.back().end = time + victory_shown;
         if (voter.timed_out < time) won_.push_back({voter.timed_out, time});
     }
     if (!next.role.is_one_of(QuorumRole::prospective, QuorumRole::candidate)) return;

@@ -398,7 +398,10 @@ void draw_legend(Scene& scene, const View& view, std::set<CellState> states, boo
     bool has_synced = false;
     for (const auto& [key, log] : *view.now.replicas) {
         if (is_internal_topic(key.name.topic)) continue;
-        has_follower = has_follower || (log->leader != no_node && log->leader != key.node);
+        // After a change of leader, the rows have pointers even if no replica follows anybody.
+        has_follower =
+            has_follower || (log->leader != no_node && log->leader != key.node) ||
+            (log->leader_epoch > LeaderEpoch(0) && replicas_of(view.now, key.name).size() > 1);
         has_synced = has_synced || log->synced > log->log_start;
     }
     if (has_follower) {
@@ -434,7 +437,10 @@ std::vector<Replicas> partitions_in_order(const View& view) {
 
 std::string state_words(const ReplicaPicture& log, Translator tr) {
     if (log.state != LogState::uncertain) return tr(trace::name(log.state));
-    return log.synced < log.log_end ? tr("tail uncertain") : tr("all synced");
+    if (log.synced < log.log_end) return tr("tail uncertain");
+    // Next to a tail that is drawn as lost, "all synced" would deny the loss.
+    const bool shows_loss = !log.lost.empty() && log.lost.back().last >= log.log_end;
+    return shows_loss ? tr(trace::name(LogState::closed)) : tr("all synced");
 }
 
 std::string watermark_text(const ReplicaPicture& log) {
