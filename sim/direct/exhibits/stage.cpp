@@ -79,7 +79,11 @@ void Stage::show(const std::vector<StagedNode>& nodes, trace::CrashSort how) {
             const auto found = std::ranges::find(before.logs, log.partition, &StagedLog::partition);
             StagedLog earlier = found == before.logs.end() ? StagedLog() : *found;
             if (!before.is_up || found == before.logs.end()) {
-                earlier = {.batches = earlier.batches, .start = earlier.start};
+                // The picture keeps the high watermark of the last process until it gets another.
+                const Offset mark = earlier.high_watermark == Offset(0) ? Offset(0) : no_offset;
+                earlier = {.batches = earlier.batches,
+                           .start = earlier.start,
+                           .high_watermark = mark};
                 // What the process lacks at its start was lost in the crash, and not truncated.
                 const Offset kept_end = end_of_kept(earlier, log);
                 std::erase_if(earlier.batches,
