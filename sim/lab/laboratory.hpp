@@ -18,6 +18,7 @@
 #include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::sim::lab {
@@ -38,9 +39,14 @@ struct Story {
         std::string state;  // one line with all logs, after the step
     };
 
+    struct Skip {
+        Step step;
+        std::string_view reason;
+    };
+
     Scene opening;
     std::vector<Scene> steps;
-    std::vector<Step> skipped;          // those that were not possible
+    std::vector<Skip> skipped;          // the steps that were not possible
     std::size_t election_step = 0;      // the last step with an election, from 1; 0 if none has one
     std::vector<std::string> election;  // what the rule has seen there, as the lines of a table
     std::optional<Finding> finding;

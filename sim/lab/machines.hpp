@@ -10,6 +10,7 @@
 
 #include <memory>
 #include <optional>
+#include <string_view>
 
 namespace glasslog::metadata {
 class LeaderChooser;
@@ -31,8 +32,8 @@ public:
 
     virtual std::unique_ptr<Machines> clone() const = 0;
 
-    // False if the step is impossible now, or would change nothing.
-    virtual bool allows(const Step& step) const = 0;
+    // Says why the step is impossible now, or would change nothing. Empty if it can be taken.
+    virtual std::string_view obstacle_to(const Step& step) const = 0;
 
     virtual void take(const Step& step) = 0;
 

@@ -20,7 +20,7 @@ public:
         return std::make_unique<PartitionMachines>(*this);
     }
 
-    bool allows(const Step& step) const override;
+    std::string_view obstacle_to(const Step& step) const override;
     void take(const Step& step) override;
     void look(Cluster& cluster) const override;
     void add_hidden_state(StableHash& hash) const override;
@@ -62,10 +62,13 @@ private:
         return replica(id).log.batches == replica(leader()).log.batches;
     }
 
+    std::string_view obstacle_to_copy(int id, int source) const;
+    std::string_view obstacle_to_fault(Action fault, int id) const;
     bool has_nothing_to_copy(int id) const;
     bool apply(Verb verb, int id, std::uint32_t operand = 0);
     void write(int id);
     void copy(int id);
+    void show_remains(int id);
     void set_cut(int id, bool is_now_cut);
     void spread_metadata();
 
@@ -75,31 +78,46 @@ private:
     Stage* stage_ = nullptr;
 };
 
-// The world allows only the faults that Kafka promises to survive.
-bool PartitionMachines::allows(const Step& step) const {
+std::string_view PartitionMachines::obstacle_to(const Step& step) const {
     const int id = step.node;
+    const auto is_follower = [&](const auto& other) { return can_follow(other.id.value()); };
     switch (step.action) {
         case Action::replicate:
-            return id == leader() && std::ranges::any_of(world_.brokers(), [&](const auto& other) {
-                       return can_follow(other.id.value());
-                   });
+            if (id != leader()) return "that broker is not the leader";
+            return std::ranges::any_of(world_.brokers(), is_follower) ? "" : "no follower is alive";
         case Action::write:
-            return replica(id).leads();
+            return replica(id).leads() ? "" : "that broker is not the leader";
         case Action::copy:
-            return can_follow(id) && step.peers == only_node(leader()) && !has_nothing_to_copy(id);
+            return obstacle_to_copy(id, ids_in(step.peers).front());
         case Action::crash:
-            return broker(id).is_up && world_.may_crash(broker(id));
         case Action::cut_off:
-            return is_alive(id);
         case Action::power_loss:
-            return broker(id).is_up && world_.may_lose_power(broker(id));
+            return obstacle_to_fault(step.action, id);
         case Action::restart:
-            return !broker(id).is_up;
+            return broker(id).is_up ? "that broker is running" : "";
         case Action::reconnect:
-            return is_cut(id);
+            return is_cut(id) ? "" : "that broker is not cut off";
         default:
-            return false;
+            return "a partition has no such step";
     }
+}
+
+std::string_view PartitionMachines::obstacle_to_copy(int id, int source) const {
+    if (source != leader()) return "the second broker is not the leader";
+    if (!is_alive(id)) return "the first broker is down or cut off";
+    return has_nothing_to_copy(id) ? "there is nothing to copy" : "";
+}
+
+// The world allows only the faults that Kafka promises to survive.
+std::string_view PartitionMachines::obstacle_to_fault(Action fault, int id) const {
+    if (!broker(id).is_up) return "that broker is down";
+    if (fault == Action::cut_off) return is_cut(id) ? "that broker is cut off already" : "";
+    if (fault == Action::crash ? world_.may_crash(broker(id)) : world_.may_lose_power(broker(id)))
+        return "";
+    if (world_.options().min_isr == 1)
+        return "with min.insync.replicas=1, Kafka does not promise to survive a power loss";
+    return "Kafka does not promise to survive one broker's power loss together with another's "
+           "crash or power loss, unless all are in sync in between";
 }
 
 bool PartitionMachines::has_nothing_to_copy(int id) const {
@@ -127,6 +145,7 @@ void PartitionMachines::take(const Step& step) {
         case Action::crash:
         case Action::power_loss:
             apply(step.action == Action::crash ? Verb::kill : Verb::power, id);
+            show_remains(id);
             set_cut(id, false);
             apply(Verb::fence, id);
             return spread_metadata();
@@ -173,6 +192,16 @@ void PartitionMachines::copy(int id) {
     for (const Verb verb : {Verb::fetch, Verb::serve, Verb::lose})
         apply(verb, id);
     spread_metadata();
+}
+
+// The stage learns what a crash has left only when the broker starts again. The story tells it at
+// once, so the picture gets the result of the recovery in advance.
+void PartitionMachines::show_remains(int id) {
+    if (stage_ == nullptr) return;
+    const partitions::Replica& rest = replica(id);
+    const PartitionIndex index(0);
+    stage_->emit(NodeId(id), trace::kinds::RecoveryFinished{"orders", index, rest.log.end});
+    stage_->emit(NodeId(id), trace::kinds::HighWatermarkMoved{"orders", index, rest.checkpoint});
 }
 
 void PartitionMachines::set_cut(int id, bool is_now_cut) {

@@ -22,7 +22,7 @@ public:
         return std::make_unique<QuorumMachines>(*this);
     }
 
-    bool allows(const Step& step) const override;
+    std::string_view obstacle_to(const Step& step) const override;
     void take(const Step& step) override;
     void look(Cluster& cluster) const override;
     void add_hidden_state(StableHash& hash) const override;
@@ -96,27 +96,34 @@ QuorumMachines::QuorumMachines(const kraft::WorldOptions& options) : world_(opti
     lose_messages();
 }
 
-bool QuorumMachines::allows(const Step& step) const {
+std::string_view QuorumMachines::obstacle_to(const Step& step) const {
+    constexpr std::string_view stopped = "a node has stopped, so as not to drop committed records";
     const int id = step.node;
     const std::vector<int> peers = ids_in(step.peers);
     const auto is_running = [&](int peer) { return is_up(peer); };
+    const auto is_follower = [&](int other) { return follows(other, id); };
     switch (step.action) {
         case Action::replicate:
-            return leads(id) && std::ranges::any_of(ids_in(others(id)),
-                                                    [&](int other) { return follows(other, id); });
+            if (!leads(id)) return "that node is not a leader";
+            return std::ranges::any_of(ids_in(others(id)), is_follower) ? "" : "no node follows it";
         case Action::write:
-            return leads(id);
+            return leads(id) ? "" : "that node is not a leader";
         case Action::copy:
-            return is_up(id) && leads(peers[0]) && state(id).epoch <= state(peers[0]).epoch &&
-                   !has_copied(id, peers[0], announced_commit(peers[0]));
+            if (!is_up(id)) return stopped;
+            if (!leads(peers[0])) return "the second node is not a leader";
+            if (state(id).epoch > state(peers[0]).epoch)
+                return "the first node is in a later epoch";
+            if (has_copied(id, peers[0], announced_commit(peers[0])))
+                return "there is nothing to copy";
+            return "";
         case Action::campaign:
-            return is_up(id) && std::ranges::all_of(peers, is_running);
+            return is_up(id) && std::ranges::all_of(peers, is_running) ? "" : stopped;
         case Action::contest:
-            return std::ranges::all_of(world_.nodes(), &kraft::Node::is_up);
+            return std::ranges::all_of(world_.nodes(), &kraft::Node::is_up) ? "" : stopped;
         case Action::reboot:
-            return true;
+            return "";
         default:
-            return false;
+            return "a quorum has no such step";
     }
 }
 

@@ -8,6 +8,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
 namespace glasslog::sim::lab {
 namespace {
 
@@ -100,17 +105,79 @@ std::string consequences(Arena arena,
                              after.epoch);
 }
 
-// The caption of the last step. The window labels a record with its offset, not with its name.
-std::string caption_of(const Story& story, const Step& step, const Cluster& after) {
-    const std::string caption =
-        fmt::format("Step {}: {}", story.steps.size(), story.steps.back().text);
-    if (step.action != Action::write && step.action != Action::replicate) return caption;
-    const Log& log = after.replica(step.node).log;
-    if (log.empty()) return caption;
-    return fmt::format("{} {} has the offset {}.",
-                       caption,
-                       name_of(log[log.size() - 1]),
-                       log.size() - 1);
+// The window labels a record with its offset, not with its name. So each caption ends with the
+// offsets of the records that it names, and its picture can be read alone.
+class RecordKey {
+public:
+    explicit RecordKey(const Cluster& start) {
+        mention_changes(start, start);
+        mentioned_.clear();
+    }
+
+    // Mentions the records that a step has added, removed or committed.
+    void mention_changes(const Cluster& before, const Cluster& after) {
+        for (const Replica& replica : after.replicas) {
+            for (int offset = 0; offset < replica.log.size(); ++offset) {
+                const std::string name = name_of(replica.log[offset]);
+                if (offsets_.try_emplace(name, offset).second) mention({name});
+            }
+            mention(only_in(before.replica(replica.id).log, replica.log));
+        }
+        mention(only_in(after.committed, before.committed));
+    }
+
+    int offset_of(const Record& record) const { return offsets_.at(name_of(record)); }
+
+    // Returns a text such as " r2 has the offset 1." for the mentions since the last call.
+    std::string take() {
+        std::vector<std::string> names;
+        std::vector<std::string> offsets;
+        for (const auto& [offset, name] : std::exchange(mentioned_, {})) {
+            names.push_back(name);
+            offsets.push_back(std::to_string(offset));
+        }
+        if (names.empty()) return {};
+        return fmt::format(" {} {} {}.",
+                           joined(names),
+                           names.size() == 1 ? "has the offset" : "have the offsets",
+                           joined(offsets));
+    }
+
+private:
+    void mention(const std::vector<std::string>& names) {
+        for (const std::string& name : names)
+            mentioned_.emplace(offsets_.at(name), name);
+    }
+
+    std::map<std::string, int> offsets_;  // also of records that no log has any longer
+    std::set<std::pair<int, std::string>> mentioned_;
+};
+
+// Says where the picture has the first committed record that the leader lacks.
+std::string place_of_loss(Arena arena, const Cluster& cluster, const RecordKey& key) {
+    const Log& log = cluster.replica(cluster.leader).log;
+    const Record& lost = *std::ranges::find_if(cluster.committed, [&](const Record& record) {
+        return !log.contains(record);
+    });
+    const int offset = key.offset_of(lost);
+    const std::string place = fmt::format(" at the offset {}", offset);
+    if (offset >= log.size()) return place;
+    return fmt::format("{}; {} has {} there",
+                       place,
+                       name_of(arena, cluster.leader),
+                       name_of(log[offset]));
+}
+
+Expected<void, IoError> close_stage(Stage& stage,
+                                    Arena arena,
+                                    const Trial& trial,
+                                    const RecordKey& key) {
+    std::optional<Finding> finding = trial.finding();
+    if (finding && finding->property == &property::leader_completeness)
+        finding->text += place_of_loss(arena, trial.cluster(), key);
+    stage.pass_time();
+    stage.judge(finding);
+    return stage.finish();
 }
 
 // Breaks a text into lines that begin with `first`, and then with as many spaces.
@@ -138,19 +205,22 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps,
     Story story;
     story.opening = {fmt::format("At first {} leads, and all logs are equal.", name_of(arena, 1)),
                      state_line(arena, trial.cluster())};
+    RecordKey key(trial.cluster());
     std::optional<Stage> stage;
     if (sink != nullptr) {
+        // The opening has no caption, so that the stops of the window have the steps' numbers.
         trial.show_on(stage.emplace(*sink, header));
-        stage->emit(no_node, trace::kinds::Said{story.opening.text, {}});
         stage->emit(no_node,
                     trace::kinds::PanesShown{arena == Arena::quorum ? "map quorum" : "map logs"});
     }
     for (const Step& step : steps) {
         if (trial.finding()) break;
-        if (!trial.allows(step)) {
-            story.skipped.push_back(step);
+        if (const std::string_view reason = trial.obstacle_to(step); !reason.empty()) {
+            story.skipped.push_back({step, reason});
             continue;
         }
+        // The picture of a caption shows all events of its time, so the next step begins later.
+        if (stage) stage->pass_time();
         const Cluster before = trial.cluster();
         trial.take(step);
         const Rulings& rulings = referee_.rulings();
@@ -159,17 +229,20 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps,
                                    (note.empty() ? "" : " " + note) +
                                    consequences(arena, before, rulings, trial.cluster(), has_rule),
                                state_line(arena, trial.cluster())});
-        if (stage)
-            stage->emit(no_node, trace::kinds::Said{caption_of(story, step, trial.cluster()), {}});
+        if (stage) {
+            key.mention_changes(before, trial.cluster());
+            const std::string caption = fmt::format("Step {}: {}{}",
+                                                    story.steps.size(),
+                                                    story.steps.back().text,
+                                                    key.take());
+            stage->emit(no_node, trace::kinds::Said{caption, {}});
+        }
         if (rulings.empty()) continue;
         story.election_step = story.steps.size();
         story.election = election_lines(rulings, step, has_rule);
     }
     story.finding = trial.finding();
-    if (!stage) return story;
-    stage->pass_time();
-    stage->judge(story.finding);
-    TRY(stage->finish());
+    if (stage) TRY(close_stage(*stage, arena, trial, key));
     return story;
 }
 
@@ -180,6 +253,9 @@ std::string text(const Story& story) {
     std::string out = scene_text("     ", story.opening);
     for (std::size_t at = 0; at < story.steps.size(); ++at)
         out += scene_text(fmt::format("{:>3}. ", at + 1), story.steps[at]);
+    if (!story.skipped.empty()) out += "\nThese steps were not possible, and were skipped:\n";
+    for (const auto& [step, reason] : story.skipped)
+        out += wrapped(fmt::format("     {:<14} ", name_of(step)), reason);
     if (story.election_step > 0) {
         out += fmt::format("\nThe election in step {}, as the rule saw it:\n     {}\n",
                            story.election_step,

@@ -27,8 +27,10 @@ Trial::Trial(const Trial& other)
       cluster_(other.cluster_),
       finding_(other.finding_) {}
 
-bool Trial::allows(const Step& step) const {
-    return !finding_ && std::ssize(steps_) < steps_max && machines_->allows(step);
+std::string_view Trial::obstacle_to(const Step& step) const {
+    if (finding_) return "a property is violated already";
+    if (std::ssize(steps_) >= steps_max) return "the run has reached its limit of steps";
+    return machines_->obstacle_to(step);
 }
 
 void Trial::take(const Step& step) {

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::sim::lab {
@@ -18,8 +19,10 @@ public:
     Trial(Trial&&) = default;
     Trial& operator=(const Trial&) = delete;
 
-    // False for every step after a violation, and after steps_max steps.
-    bool allows(const Step& step) const;
+    // Says why the step cannot be taken now. Empty if it can.
+    std::string_view obstacle_to(const Step& step) const;
+
+    bool allows(const Step& step) const { return obstacle_to(step).empty(); }
 
     void take(const Step& step);
 

@@ -197,26 +197,38 @@ std::vector<std::string_view> action_names(const LabReport& report) {
     return names;
 }
 
+// Says whether a shorter counter-example may exist, and how to find it.
+std::string brevity_text(const LabReport& report) {
+    if (report.is_shortest()) return "No run with fewer steps fails.\n";
+    std::string out = "It was found at random and shrunk, so a shorter one may exist.\n";
+    if (report.has_own_search)
+        return out + "To look for the shortest, remove .search from my_experiment.\n";
+    if (const int depth = report.coverage.depth; depth > 0)
+        out += fmt::format("No run of up to {} fails. ", counted(unsigned(depth), "step"));
+    if (report.coverage.has_too_many_states)
+        return out + "To search deeper, leave out a fault with --without.\n";
+    return out + fmt::format(
+                     "Look for the shortest with --depth {};\n"
+                     "each further step takes several times as long.\n",
+                     report.story->steps.size() - 1);
+}
+
 std::string story_text(const LabReport& report, const LabFlags& flags) {
     const lab::Story& story = *report.story;
     std::string out = fmt::format("{} of {}, with {}.\n",
                                   story.finding ? "A counter-example" : "A run",
                                   counted(story.steps.size(), "step"),
                                   cluster_text(report));
-    if (flags.steps.empty()) {
-        out += report.is_shortest()
-                   ? "No run with fewer steps fails.\n"
-                   : "It was found at random and shrunk, so a shorter one may exist.\n";
-    } else if (!story.skipped.empty()) {
-        out += fmt::format("These steps are not possible with this rule: {}\n",
-                           step_list(story.skipped));
-    }
+    if (flags.steps.empty()) out += brevity_text(report);
     out += "\n" + text(story);
-    if (!story.finding)
+    if (!story.finding && !report.is_vacuous())
         out += "\nThese steps violate no property. Others may: search without --steps.\n";
-    if (!report.trace.empty())
+    if (!report.trace.empty()) {
         out +=
             fmt::format("See it in the window: glasslog-gui {}\n", quoted_for_shell(report.trace));
+    } else if (!story.finding && flags.trace.empty()) {
+        out += "To see this run in the window, write it with --trace FILE.\n";
+    }
     if (!flags.steps.empty()) return out;
     return out + fmt::format("Try these steps on another rule with:{} --steps {}\n",
                              setup_options(flags),
@@ -282,7 +294,10 @@ std::string lab_json(const LabReport& report) {
         json["shortest"] = report.is_shortest();
     }
     json["step_list"] = step_list(report.steps);
-    json["skipped"] = step_list(report.story->skipped);
+    std::vector<lab::Step> skipped;
+    for (const lab::Story::Skip& skip : report.story->skipped)
+        skipped.push_back(skip.step);
+    json["skipped"] = step_list(skipped);
     for (const lab::Story::Scene& scene : report.story->steps)
         json["steps"].push_back({{"text", scene.text}, {"state", scene.state}});
     json["election"] = report.story->election;
@@ -297,7 +312,7 @@ LabOutcome outcome_of_report(const LabReport& report, const LabFlags& flags) {
         outcome.complaint = "your search has returned false, although all of its runs have held";
     if (flags.is_json) {
         outcome.output = lab_json(report);
-    } else if (!report.is_vacuous() && !is_own_failure) {
+    } else if (report.story || (!report.is_vacuous() && !is_own_failure)) {
         if (!report.has_rule)
             outcome.output = "my_experiment sets no .choose_leader, so Kafka's rule is used.\n";
         outcome.output += report.story ? story_text(report, flags) : coverage_text(report);
@@ -306,7 +321,10 @@ LabOutcome outcome_of_report(const LabReport& report, const LabFlags& flags) {
     if (!report.is_vacuous()) return outcome;
     outcome.code = ExitCode::false_green;
     outcome.complaint =
-        "no run has held an election, so nothing was tested; allow more steps, runs or faults";
+        report.story
+            ? "these steps hold no election, so nothing was tested; add a step that causes one"
+            : "no run has held an election, so nothing was tested; allow more steps, runs or "
+              "faults";
     return outcome;
 }
 
@@ -352,7 +370,9 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
                               "question; it must not use random numbers, the time, or "
                               "variables that it changes"};
     }
-    if (!report.story) return outcome_of_report(report, flags);
+    // A run that holds must not replace the counter-example in the default file.
+    const bool is_traced = report.story && (report.story->finding || !flags.trace.empty());
+    if (!is_traced) return outcome_of_report(report, flags);
 
     const std::string stem = std::filesystem::path(flags.file).stem();
     const std::string trace = flags.trace.empty() ? stem + ".trace" : flags.trace;
@@ -472,7 +492,7 @@ void add_lab_command(CLI::App& sim, Action& action) {
         ->one_value_each();
     command->add_option("--trace FILE",
                         flags->trace,
-                        "Where to write a counter-example for the window (default: NAME.trace)");
+                        "Write the run for the window (default: NAME.trace, if the run fails)");
     command->add_flag("--json", flags->is_json, "Print the result as a JSON object");
     command->footer(
         "The compiler in CXX, or else c++, builds the file. Its rule then chooses the\n"

@@ -105,11 +105,63 @@ def test_a_report_has_the_commands_that_repeat_it_and_try_it_on_another_rule(ter
     assert f"{found['build']}, seed 1" in terminal("sim trace show any.trace")
     assert f"Step 4: {found['steps'][3]['text']}" in terminal("sim trace why any.trace")
     assert found["violation"] in again and "b2 [r1] cut off, thinks it leads" in again
-    assert "violate no property" in mended and "not possible with this rule: restart:3" in mended
+    assert "violate no property" in mended and re.search("restart:3 +that broker is running", mended)
+    assert terminal.stdout("--version").split()[1] == found["build"]
+
+
+@pytest.mark.parametrize("name, steps, reason", [
+    ("kafka", "power-loss:1,power-loss:2", "power-loss:2 +Kafka does not promise to survive"),
+    ("kafka", "cut-off:1,copy:3:1", "copy:3:1 +the second broker is not the leader"),
+    ("raft-vote", "contest,write:2", "write:2 +that node is not a leader")])
+def test_a_skipped_step_has_its_reason(terminal, name, steps, reason):
+    assert re.search(reason, terminal("sim lab", EXAMPLES / f"{name}.cpp", "--steps", steps))
+
+
+def test_steps_that_hold_are_written_only_on_request(terminal, tmp_path):
+    (tmp_path / "kafka.trace").write_text("a counter-example")
+
+    terminal("sim lab --steps crash:1", EXAMPLES / "kafka.cpp")
+    terminal("sim lab --steps crash:1 --trace held.trace", EXAMPLES / "kafka.cpp")
+
+    assert (tmp_path / "kafka.trace").read_bytes() == b"a counter-example"
+    assert "Step 1: b1 crashes." in terminal("sim trace why held.trace")
+
+
+def test_a_random_counter_example_names_the_depth_that_finds_the_shortest(terminal):
+    rule = EXAMPLES / "any-live-replica.cpp"
+
+    depth = re.search(r"shortest with (--depth \d+)", terminal("sim lab --depth 1", rule, code=1))[1]
+
+    assert "No run with fewer steps fails" in terminal(f"sim lab {depth}", rule, code=1)
+
+
+def test_each_step_is_the_stop_of_its_number_and_shows_nothing_of_the_next(terminal):
+    terminal("sim lab --steps replicate:1,power-loss:1,restart:1,cut-off:2", EXAMPLES / "any-live-replica.cpp", code=1)
+
+    events = [line.split(maxsplit=3) for line in terminal.stdout("sim trace show any-live-replica.trace").splitlines()]
+
+    stops = [(event, after) for event, after in zip(events, events[1:]) if event[2] == "said"]
+    assert [event[3][4:10] for event, _ in stops[:-1]] == ["Step 1", "Step 2", "Step 3", "Step 4"]
+    assert all(event[0] != after[0] for event, after in stops)
+    assert ["the offset 0." in event[3] for event, _ in stops] == [True, True, False, False, True]
+
+
+@pytest.mark.parametrize("name, steps, kind", [
+    ("kafka", "replicate:1,crash:1", "b1 +high_watermark_moved"),
+    ("kafka", "replicate:1,crash:1,restart:1", "b1 +high_watermark_moved"),
+    ("raft-vote", "contest,replicate:1,reboot:1", "c1 +quorum_committed")])
+def test_the_trace_shows_that_a_crash_resets_the_high_watermark(terminal, name, steps, kind):
+    terminal(f"sim lab --trace run.trace --steps {steps}", EXAMPLES / f"{name}.cpp")
+
+    marks = re.findall(kind + r" .*to=(\d+)", terminal("sim trace show run.trace"))
+
+    assert marks[-1] == "0" and marks[0] != "0"
 
 
 def test_steps_without_an_election_prove_nothing(terminal):
-    assert "nothing was tested" in terminal("sim lab", EXAMPLES / "kafka.cpp", "--steps", "restart:3", code=4)
+    output = terminal("sim lab", EXAMPLES / "kafka.cpp", "--steps", "restart:3", code=4)
+
+    assert "nothing was tested" in output and "that broker is running" in output
 
 
 def test_an_election_during_a_start_says_that_the_broker_is_not_alive_yet(terminal, tmp_path):
@@ -167,9 +219,22 @@ def test_records_that_a_power_loss_took_are_not_shown_as_truncated(terminal):
 
     events = terminal("sim trace show lost.trace")
 
-    assert "how=power" in events
+    assert re.search(r"how=power.*\n.*recovery_finished.*log_end=0", events), "the picture lags behind the story"
     assert "log_truncated" not in events
     assert "The property leader-completeness is violated" in events
+
+
+@pytest.mark.parametrize("name, stop, shown, denial", [
+    ("last-leader", 4, "HW of a follower", "all synced"),
+    ("longest-log-vote", 2, "voted for c2", "1 of 3 votes"),
+    ("longest-log-vote", 5, "at the offset 1; c1 has r1 there", "1 of 3 votes")])
+def test_a_picture_agrees_with_its_caption(terminal, programs, tmp_path, name, stop, shown, denial):
+    terminal("sim lab --trace run.trace", EXAMPLES / f"{name}.cpp", code=1)
+
+    terminal.of(programs["glasslog-gui"])(f"run.trace --stop {stop} --export stop.svg")
+
+    picture = (tmp_path / "stop.svg").read_text()
+    assert shown in picture and denial not in picture
 
 
 def test_rapidcheck_draws_the_steps(terminal):
