@@ -73,7 +73,7 @@ end at 3s
 
 def test_a_saved_failure_keeps_its_aim_and_says_why_the_group_waits(shop):
     found = search(shop, "mistakes/new_invoice.py", "--with=python3 till.py", "--check=python3 audit.py invoices",
-                   "--seeds=10", code=1)
+                   "--seeds=40", code=1)
 
     assert "on request OffsetCommit" in shop("sim run --print", found["scenario"])
     assert any("has waited until now" in line and "session has timed out" in line for line in found["story"])
