@@ -43,8 +43,10 @@ def test_every_example_is_tested():
 @pytest.mark.parametrize("name", VERDICTS)
 def test_an_example_has_its_verdict(terminal, name):
     expected = VERDICTS[name]
+    # Only the exhaustive search is sure to find the shortest counter-example.
+    depth = ("--depth", expected[1]) if expected and expected[1] > 5 else ()
 
-    report = json.loads(terminal.stdout("sim lab --json --runs 200", EXAMPLES / f"{name}.cpp",
+    report = json.loads(terminal.stdout("sim lab --json --runs 200", *depth, EXAMPLES / f"{name}.cpp",
                                         code=1 if expected else 0))
 
     if expected:
