@@ -53,7 +53,7 @@ struct Head {
     Bilingual task;
     std::vector<std::string> offers;
     std::vector<trace::SettingChange> settings;  // describe the offers and changes
-    std::string change;  // the offer that is taken, or else all changes
+    std::string change;                          // the offer that is taken, or else all changes
     std::string focus;
     Instant end = Instant::never();
     Instant changed_at = Instant::never();  // by its first `branch` line
