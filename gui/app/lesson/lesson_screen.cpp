@@ -119,6 +119,8 @@ bool LessonScreen::key(Key key) {
         save();
     else if (is_back)
         run_->go_back();
+    else if (is_onward && key != Key::enter && run_->is_at_end() && is_solved())
+        navigator_.move_focus("save");  // One key too many must not discard the answer.
     else if (is_onward)
         go_on();
     else

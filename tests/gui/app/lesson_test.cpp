@@ -215,6 +215,16 @@ TEST_F(LessonScreenTest, AnExerciseIsExplainedAndFinishedOnlyOnceItIsSolved) {
     EXPECT_THAT(platform_.saved, EndsWith("at 2s\nchange orders flush.messages=1\n"));
 }
 
+TEST_F(LessonScreenTest, TheKeyForTheNextStepStopsAtASolvedExercise) {
+    open("task \"Keep it.\"\noffer orders flush.messages=1\n" + power_failure);
+    for (const char* id : {"stop/3", "choice/0", "continue", "stop/3"})
+        press_and_rest(id);
+
+    key(Key::forward);
+
+    EXPECT_NE(control("save"), nullptr);
+}
+
 TEST_F(LessonScreenTest, AWrongAnswerIsSavedUnderTheNamesOfItsExerciseAndItsStudent) {
     open("task \"Keep it.\"\noffer p1 acks=1\n" + power_failure);
     for (const char* id : {"stop/3", "choice/0", "continue", "stop/3", "save"})
