@@ -20,7 +20,9 @@ bool AnswerSheet::close() {
 
 void AnswerSheet::save() {
     if (!answer_) return;
-    navigator_.platform().save_scenario(answer_->scenario,
+    // A browser or a learning platform may rename the file.
+    const std::string signature = student_.empty() ? "" : "# " + file_name_for(student_) + "\n";
+    navigator_.platform().save_scenario(signature + answer_->scenario,
                                         file_name_for(answer_->exercise + " " + student_));
     close();
 }

@@ -234,6 +234,7 @@ TEST_F(LessonScreenTest, AWrongAnswerIsSavedUnderTheNamesOfItsExerciseAndItsStud
     key(Key::enter);
 
     EXPECT_EQ(platform_.saved_name, "restaurant-joão-silva");
+    EXPECT_THAT(platform_.saved, testing::StartsWith("# joão-silva\n"));
     EXPECT_THAT(platform_.saved, EndsWith("change p1 acks=1\n"));
     EXPECT_EQ(control("answer/student"), nullptr);
 }
