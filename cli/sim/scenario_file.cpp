@@ -92,6 +92,11 @@ Expected<ScenarioFile, InputError> expand(const From& from, const std::string& p
     return Unexpected{std::move(error)};
 }
 
+bool is_lesson_number(std::string_view text) {
+    return text.find_first_of("0123456789") == 0 &&
+           text.find_first_not_of("0123456789.") == text.npos;
+}
+
 // Finds a lesson or an exercise by its number in the course, such as "2.1".
 Expected<std::string, InputError> numbered_path(const std::string& number) {
     for (const std::string& name : installed_names()) {
@@ -133,6 +138,7 @@ std::string lessons_directory() {
 }
 
 Expected<std::string, InputError> installed_path(const std::string& name) {
+    if (is_lesson_number(name)) return numbered_path(name);
     const std::vector<std::string> names = installed_names();
     if (std::ranges::binary_search(names, name))
         return fmt::format("{}/{}.scenario", lessons_directory(), name);
@@ -192,13 +198,8 @@ Expected<sim::Scenario, InputError> read_scenario(const std::string& given, Gues
     std::error_code error;
     const bool is_file = fs::exists(given, error) && !os::is_directory(given);
     Expected<std::string, InputError> path = given;
-    const bool is_number = given.find_first_of("0123456789") == 0 &&
-                           given.find_first_not_of("0123456789.") == given.npos;
-    if (!is_file && is_number) {
-        path = numbered_path(given);
-    } else if (!is_file && given.find('.') == given.npos && !given.starts_with('/')) {
-        path = installed_path(given);
-    }
+    const bool is_name = given.find('.') == given.npos && !given.starts_with('/');
+    if (!is_file && (is_name || is_lesson_number(given))) path = installed_path(given);
     if (!path) {
         const InputError& unknown = path.error();
         return Unexpected{InputError{"SCENARIO", unknown.what, unknown.expected, unknown.hint}};

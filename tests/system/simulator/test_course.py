@@ -134,6 +134,12 @@ def test_page_takes_the_names_that_the_list_of_exercises_has(sim):
     assert entries_of(sim, *names) == entries_of(sim, "exercises")
 
 
+def test_page_takes_the_number_of_a_lesson(sim):
+    number, name = sim("course", "lessons").stdout.split()[:2]
+
+    assert entries_of(sim, number) == entries_of(sim, name)
+
+
 def test_page_expands_an_own_file(sim):
     rest = 'scenario "</script>@SCENARIOS@"\n'
 
