@@ -42,7 +42,7 @@ Expected<void, Phrase> LessonScreen::play(const std::string& scenario) {
         return Unexpected{phrase("This lesson cannot be played: %1", opened.error().text())};
     run_ = std::move(*opened);
     answers_.clear();
-    answer_sheet_.close();
+    save_sheet_.close();
     stage_.show(&run_->workshop(), run_->workshop().first_layer());
     if (poll_.is_inviting()) toggle_invitation();
     navigator_.move_focus("continue");
@@ -90,7 +90,7 @@ void LessonScreen::leave_for_workshop() {
 // The QR code needs the whole screen to be scanned from the last row.
 void LessonScreen::toggle_invitation() {
     navigator_.close_sheet();
-    answer_sheet_.close();
+    save_sheet_.close();
     stage_.view.selected.reset();
     poll_.toggle_invitation();
 }
@@ -101,7 +101,7 @@ void LessonScreen::save() {
     const std::optional<std::size_t> offer = run_->taken_offer();
     if (!offer) return navigator_.platform().save_scenario(run_->text(), name);
     stage_.view.selected.reset();
-    answer_sheet_.open({name, run_->text(), run_->offer_name(*offer)});
+    save_sheet_.open({name, run_->text(), run_->offer_name(*offer)});
 }
 
 // Some remote controls send the arrows for up and down, which otherwise scroll.
@@ -124,7 +124,7 @@ bool LessonScreen::key(Key key) {
     else if (is_onward)
         go_on();
     else
-        return key == Key::escape && (stage_.escape() || answer_sheet_.close());
+        return key == Key::escape && (stage_.escape() || save_sheet_.close());
     return true;
 }
 
@@ -320,7 +320,7 @@ void LessonScreen::lay_out_bars(Composer& composer) {
 }
 
 void LessonScreen::lay_out_sheet(Composer& composer) {
-    stage_.view.selected ? stage_.lay_out_why(composer, name_) : answer_sheet_.lay_out(composer);
+    stage_.view.selected ? stage_.lay_out_why(composer, name_) : save_sheet_.lay_out(composer);
 }
 
 void LessonScreen::lay_out_body(Composer& composer) {

@@ -4,10 +4,10 @@
 // the sentence and the question. This class decides what those two say and do.
 
 #include "gui/app/course/course.hpp"
-#include "gui/app/lesson/answer_sheet.hpp"
 #include "gui/app/lesson/class_poll.hpp"
 #include "gui/app/lesson/header.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
+#include "gui/app/lesson/save_sheet.hpp"
 #include "gui/app/parts/stage_pane.hpp"
 
 #include <map>
@@ -22,7 +22,7 @@ public:
           course_(course),
           stage_(navigator, Tools::none),
           poll_(navigator),
-          answer_sheet_(navigator) {}
+          save_sheet_(navigator) {}
 
     // The screen may be shown only after one of these has succeeded. `name` is that of an entry of
     // the course, or of its twin.
@@ -79,7 +79,7 @@ private:
     std::set<std::size_t> failed_offers_;
     StagePane stage_;
     ClassPoll poll_;
-    AnswerSheet answer_sheet_;
+    SaveSheet save_sheet_;
 };
 
 }  // namespace glasslog::gui

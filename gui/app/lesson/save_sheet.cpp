@@ -1,4 +1,4 @@
-#include "gui/app/lesson/answer_sheet.hpp"
+#include "gui/app/lesson/save_sheet.hpp"
 
 #include "gui/app/parts/plain_text.hpp"
 #include "gui/app/parts/sheet.hpp"
@@ -8,17 +8,17 @@
 
 namespace glasslog::gui {
 
-void AnswerSheet::open(Answer answer) {
+void SaveSheet::open(Answer answer) {
     answer_ = std::move(answer);
     navigator_.close_sheet();
     navigator_.move_focus("answer/student");
 }
 
-bool AnswerSheet::close() {
+bool SaveSheet::close() {
     return std::exchange(answer_, std::nullopt).has_value();
 }
 
-void AnswerSheet::save() {
+void SaveSheet::save() {
     if (!answer_) return;
     // A browser or a learning platform may rename the file.
     const std::string signature = student_.empty() ? "" : "# " + file_name_for(student_) + "\n";
@@ -27,7 +27,7 @@ void AnswerSheet::save() {
     close();
 }
 
-void AnswerSheet::lay_out(Composer& composer) {
+void SaveSheet::lay_out(Composer& composer) {
     if (!answer_) return;
     const Sheet sheet{.id = "answer",
                       .icon = Icon::save,
@@ -39,7 +39,7 @@ void AnswerSheet::lay_out(Composer& composer) {
     });
 }
 
-double AnswerSheet::add_content(Surface& surface, Box box) {
+double SaveSheet::add_content(Surface& surface, Box box) {
     constexpr std::size_t student_bytes_max = 50;
     const Translator& tr = surface.tr;
     box.y = add_paragraph(surface, "answer/change", box, tr(answer_->change), type::body) + 14;

@@ -9,7 +9,7 @@
 
 namespace glasslog::gui {
 
-class AnswerSheet {
+class SaveSheet {
 public:
     struct Answer {
         std::string exercise;  // begins the name of the file
@@ -17,7 +17,7 @@ public:
         Bilingual change;
     };
 
-    explicit AnswerSheet(Navigator& navigator) : navigator_(navigator) {}
+    explicit SaveSheet(Navigator& navigator) : navigator_(navigator) {}
 
     void open(Answer answer);
 
