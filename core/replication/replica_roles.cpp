@@ -87,9 +87,8 @@ bool Replica::admit_epoch(LeaderEpoch epoch, NodeId leader) {
                "replication",
                fmt::format("partition {0} is not served here: the controllers have lost metadata, "
                            "and give it the leader epoch {1} after {2}; restore their latest "
-                           "metadata, or change the leader until the epoch is above {2}. If all "
-                           "other replicas serve it, this log is damaged: stop the node, and move "
-                           "the folder away",
+                           "metadata, or change the leader until the epoch is above {2}. If no "
+                           "controller has lost data, this log may be damaged",
                            storage::partition_directory_name(name()),
                            epoch,
                            std::max(leader_epoch(), in_log)));
