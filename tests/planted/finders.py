@@ -67,22 +67,27 @@ def program_probe(scratch, name, command, environment=None):
     return Probe(name, run)
 
 
-def verdicts(scratch, arguments, seeds):
-    """Runs `glasslog sim ARGUMENTS` with a range of seeds, and returns the verdicts of those that fail."""
+def reports(scratch, arguments, seeds):
+    """Runs `glasslog sim ARGUMENTS` with a range of seeds, and returns the report of each seed that has one."""
     scratch.build("glasslog")
     done = scratch.run(GLASSLOG, "sim", *arguments, "--seeds", f"{seeds[0]}..{seeds[-1]}",
                        "--jobs", str(scratch.jobs), "--json")
     if done.returncode == 2:
         raise Error(f"glasslog rejects `sim {' '.join(arguments)}`: {done.stderr[-500:]}")
-    runs = {run["seed"]: run for run in map(json.loads, done.stdout.splitlines()) if "verdict" in run}
+    return {run["seed"]: run for run in map(json.loads, done.stdout.splitlines()) if "verdict" in run}
+
+
+def verdicts(scratch, arguments, seeds):
+    """The verdicts of the seeds that fail."""
+    runs = reports(scratch, arguments, seeds)
     # A run without a report was aborted by a CHECK.
     return {seed: runs[seed]["verdict"] if seed in runs else "CHECK"
             for seed in seeds if seed not in runs or runs[seed].get("code") == 1}
 
 
 def rule_of(verdict):
-    """The name of the violated property."""
-    return re.sub(r"^\S+-sound violated at \S+ ", "", verdict).split()[0].rstrip(":")
+    """The name of the violated property. A group of properties, such as ensemble-sound, names it after the time."""
+    return re.sub(r"^\S+-sound violated at \S+ (?=[a-z-]+: )", "", verdict).split()[0].rstrip(":")
 
 
 def most_violated(failed, count=None):
@@ -200,45 +205,40 @@ def access(scratch, _mutant, options):
     return [f"{len(failed)} of {len(seeds)}", *first], [probe] if failed else []
 
 
-def named_property(scratch, mutant, options):
-    """The first run of the mutant's swarm that violates the mutant's property. Other failures do not count."""
+def property_probe(scratch, arguments, name, seed_count):
+    """The first seed of `glasslog sim ARGUMENTS` that violates this property. Other failures do not count."""
+    is_direct = arguments[0] == "direct"
+    size = DIRECT_SEEDS_PER_ROUND if is_direct else SEEDS_PER_ROUND
+
+    def violates(report):
+        if is_direct:
+            return report["code"] == 1 and name in report["verdict"]
+        return report["properties"][name]["standing"] == "violated"
+
     def run():
-        scratch.build("glasslog")
-        for seed in range(1, (options.seeds or 40) + 1):
-            done = scratch.run(GLASSLOG, "sim", *swarm_arguments(mutant.room), "--seed", str(seed), "--json")
-            reports = [report for report in map(json.loads, done.stdout.splitlines()) if "verdict" in report]
-            if any(report["properties"][mutant.kind]["standing"] == "violated" for report in reports):
-                return str(seed)
+        for first in range(1, (seed_count or 8 * size) + 1, size):
+            runs = reports(scratch, arguments, range(first, first + size))
+            if failed := [seed for seed, report in runs.items() if violates(report)]:
+                return str(min(failed))
         return None
-    probe = Probe(f"{mutant.kind} in {mutant.room}-swarm", run)
+    return Probe(f"{name} in {arguments[1]}", run)
+
+
+def named_property(scratch, mutant, options):
+    """The mutant's property must find it in the mutant's swarm."""
+    probe = property_probe(scratch, swarm_arguments(mutant.room), mutant.kind, options.seeds)
     seed = probe.run()
     return [mutant.kind, mutant.room, seed or NOT_FOUND], [probe] if seed else []
 
 
-def detector_probe(scratch, mutant, name, options):
-    """The first run of the mutant's search that violates the property. Other failures do not count."""
-    def failing_seeds(seeds):
-        if not mutant.room.endswith(".scenario"):
-            failed = verdicts(scratch, ["direct", mutant.room, "--watch", name], seeds)
-            return [seed for seed, verdict in failed.items() if name in verdict]
-        scratch.build("glasslog")
-        done = scratch.run(GLASSLOG, "sim", "run", f"{SEARCHES}/{mutant.room}", "--json",
-                           "--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", str(scratch.jobs))
-        return [report["seed"] for report in map(json.loads, done.stdout.splitlines())
-                if "properties" in report and report["properties"][name]["standing"] == "violated"]
-
-    def run():
-        size = SEEDS_PER_ROUND if mutant.room.endswith(".scenario") else DIRECT_SEEDS_PER_ROUND
-        for first in range(1, (options.seeds or 8 * size) + 1, size):
-            if failed := failing_seeds(range(first, first + size)):
-                return str(min(failed))
-        return None
-    return Probe(f"{name} in {mutant.room}", run)
-
-
 def named_detector(scratch, mutant, options):
     """Each property of the mutant must find it."""
-    probes = [detector_probe(scratch, mutant, name, options) for name in mutant.kind.split()]
+    def search(name):
+        if mutant.room.endswith(".scenario"):
+            return ["run", f"{SEARCHES}/{mutant.room}"]
+        return ["direct", mutant.room, "--watch", name]
+
+    probes = [property_probe(scratch, search(name), name, options.seeds) for name in mutant.kind.split()]
     seeds = [probe.run() for probe in probes]
     return [mutant.kind, mutant.room, " ".join(seed or NOT_FOUND for seed in seeds)], probes if all(seeds) else []
 

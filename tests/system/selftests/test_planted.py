@@ -1,6 +1,7 @@
 """Tests tests/planted/planted.py and its tables without compiling anything."""
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 
@@ -129,3 +130,20 @@ def test_a_folder_with_other_files_is_not_used(lab):
 def test_two_runs_do_not_share_a_copy(lab):
     with pytest.raises(Error, match="another run"):
         Scratch(lab.scratch.folder, 1)
+
+
+@pytest.mark.parametrize("verdict, name", [
+    ("ensemble-sound violated at 1.802s: watch-before-value: the client receives", "watch-before-value"),
+    ("high-watermark-sound violated at 0.117s: orders-0 on node 1: 1 is above", "high-watermark-sound"),
+    ("leader-completeness at event 214: the leader of epoch 2", "leader-completeness")])
+def test_a_verdict_names_its_property(verdict, name):
+    assert finders.rule_of(verdict) == name
+
+
+@pytest.mark.parametrize("find, room", [(finders.named_property, "groups"), (finders.named_detector, "a.scenario")])
+def test_a_search_that_cannot_start_is_an_error(find, room):
+    refusal = subprocess.CompletedProcess([], 2, "", "no such file")
+    scratch = SimpleNamespace(jobs=1, build=lambda *_: None, run=lambda *_: refusal)
+
+    with pytest.raises(Error, match="no such file"):
+        find(scratch, Mutant("a.cpp", "x", "y", room, "log-contiguous"), SimpleNamespace(seeds=None))

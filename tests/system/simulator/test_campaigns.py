@@ -60,7 +60,7 @@ def test_a_swarm_finds_the_zookeeper_mistake(terminal, options, tmp_path, exhibi
     finder = "an assertion"
     if done.returncode == 1:
         verdict = done.stdout.split("\n")[1]
-        finder = re.sub(r"^ *violated: (\S+-sound violated at \S+ )?", "", verdict)
+        finder = re.sub(r"^ *violated: (\S+-sound violated at \S+ (?=[a-z-]+: ))?", "", verdict)
         finder = re.sub("(:| violated).*", "", finder)
     print_row(f"`{exhibit.stem}`", seed, finder)
 
