@@ -3,7 +3,6 @@ import contextlib
 import json
 import os
 import shutil
-import subprocess
 import threading
 
 import pytest
@@ -51,16 +50,13 @@ def begin(nodes):
 
 
 @pytest.fixture
-def launch(glasslog):
+def launch(spawn):
     """Starts a command, and returns its process as soon as it has printed `until`."""
-    with contextlib.ExitStack() as stack:
-        def start(nodes, line, until):
-            words = [glasslog.path, *line.split(), "-b", nodes.bootstrap()]
-            process = stack.enter_context(subprocess.Popen(words, stderr=subprocess.PIPE, text=True))
-            stack.callback(process.kill)
-            assert not until or any(until in printed for printed in process.stderr)
-            return process
-        yield start
+    def start(nodes, line, until):
+        process = spawn(*line.split(), "-b", nodes.bootstrap(), stdout=None)
+        assert not until or any(until in printed for printed in process.stderr)
+        return process
+    return start
 
 
 @pytest.mark.quick

@@ -12,7 +12,7 @@ import time
 
 from harness import place
 from harness.broker import Process, is_failure
-from harness.ports import free_port
+from harness.ports import free_address, free_port
 from harness.programs import Command
 from harness.protocol import questions
 
@@ -48,6 +48,7 @@ class Node(Process):
         self.directory_id = random_id()
         self.binary = cluster.binary
         self.arguments = []  # further ones of `glasslog broker`
+        self.own_config = {}  # It overrides the settings of the cluster.
         self.is_kafka = cluster.is_kafka
         host = cluster.network.address(number) if cluster.network else "127.0.0.1"
         self.broker = f"{host}:{free_port()}" if kind != "controller" else None
@@ -76,7 +77,16 @@ class Node(Process):
             **quorum,
             "log.dirs": self.data,
             **({"inter.broker.listener.name": "PLAINTEXT"} if self.broker else {}),
-            **(self.cluster.kafka_config if self.is_kafka else {}), **more}
+            **(self.cluster.kafka_config if self.is_kafka else {}), **more, **self.own_config}
+
+    def open_http_port(self):
+        self.http = self.own_config["glasslog.metrics.listener"] = free_address()
+
+    def add_listener(self, name):
+        """Returns its address."""
+        address = free_address()
+        self.own_config["listeners"] = f"{self.properties({})['listeners']},{name}://{address}"
+        return address
 
     def configure(self, more=None):
         rows = self.properties({**self.cluster.config, **(more or {})})

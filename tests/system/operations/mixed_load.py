@@ -8,7 +8,6 @@ from seams.audit import audit, check_transactions, wait_for_copies
 from seams.loads import Copier, Member, Transactor, Writer
 from seams.site import Site
 
-from harness.ports import free_address
 from harness.secured import STORES
 
 CONFIG = {
@@ -22,26 +21,16 @@ CONFIG = {
 TIERED = {"remote.storage.enable": "true", "segment.ms": "5000", "local.retention.ms": "5000"}
 
 
-def add_settings(node, settings):
-    properties = node.properties
-    node.properties = lambda more: properties({**more, **settings})
-
-
-def open_http_port(node):
-    node.http = free_address()
-    add_settings(node, {"glasslog.metrics.listener": node.http})
-
-
 def new_cluster(cluster, kinds, config=None):
     """Not started yet. It has tiered storage and metrics, and node 1 has a listener with TLS."""
     nodes = cluster(kinds, {**CONFIG, **(config or {})}, start=False)
     nodes.store = nodes.config["rsm.config.dir"] = nodes.scratch / "store"
     nodes.store.mkdir()
     for node in nodes.nodes:
-        open_http_port(node)
+        node.open_http_port()
     first = nodes.node(1)
-    add_settings(first, {"listeners": f"{first.properties({})['listeners']},SSL://{free_address()}",
-                         "ssl.keystore.location": STORES / "server.p12", "ssl.keystore.password": "secret"})
+    first.add_listener("SSL")
+    first.own_config |= {"ssl.keystore.location": STORES / "server.p12", "ssl.keystore.password": "secret"}
     return nodes
 
 

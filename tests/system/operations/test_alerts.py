@@ -6,12 +6,11 @@ import subprocess
 import time
 
 import pytest
-from operations.mixed_load import MixedLoad, add_settings, new_cluster, open_http_port
+from operations.mixed_load import MixedLoad, new_cluster
 from operations.prometheus import DOCS, RULES, Prometheus
 from storage.common import fill, frozen, small_disks
 from tiered import common as tiered
 
-from harness.ports import free_address
 from harness.protocol.requests import Peer, plain
 from harness.waiting import eventually
 
@@ -30,15 +29,9 @@ class Watched:
         self.cluster, self.nodes = cluster, cluster(kinds, {**CONFIG, **(config or {})}, start=False)
         self.node = self.nodes.node(1)
 
-    def add_listener(self, name, settings):
-        address = free_address()
-        add_settings(self.node, {"listeners": f"{self.node.properties({})['listeners']},{name}://{address}",
-                                 **settings})
-        return address
-
     def start(self):
         for node in self.nodes.nodes:
-            open_http_port(node)
+            node.open_http_port()
         self.nodes.start()
         self.peer = Peer(self.node)
         self.peer.create("orders")
@@ -124,7 +117,7 @@ def test_an_unclean_election(cluster):
 def test_a_disk_that_hangs_and_fills_up(cluster):
     watched = Watched(cluster)
     second = cluster.enter(small_disks())(watched.node, "second")
-    add_settings(watched.node, {"log.dirs": f"{watched.node.data},{second}"})
+    watched.node.own_config["log.dirs"] = f"{watched.node.data},{second}"
     watched.start()
     with frozen(second):
         watched.run("topic create more --partitions 2")
@@ -136,7 +129,7 @@ def test_a_disk_that_hangs_and_fills_up(cluster):
 def test_a_failed_directory(cluster):
     watched = Watched(cluster)
     second = watched.node.scratch / "second"
-    add_settings(watched.node, {"log.dirs": f"{watched.node.data},{second}"})
+    watched.node.own_config["log.dirs"] = f"{watched.node.data},{second}"
     watched.start()
     second.rename(second.with_name("gone"))
     second.touch()
@@ -199,8 +192,9 @@ def test_a_flood_of_groups(cluster):
 def test_a_wrong_password_and_a_missing_right(cluster, glasslog):
     watched = Watched(cluster, config={
         "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        "allow.everyone.if.no.acl.found": "true", "glasslog.anonymous.listeners": "PLAINTEXT,CONTROLLER"})
-    address = watched.add_listener("SASL_PLAINTEXT", {"sasl.enabled.mechanisms": "SCRAM-SHA-256"})
+        "allow.everyone.if.no.acl.found": "true", "glasslog.anonymous.listeners": "PLAINTEXT,CONTROLLER",
+        "sasl.enabled.mechanisms": "SCRAM-SHA-256"})
+    address = watched.node.add_listener("SASL_PLAINTEXT")
     watched.start().run("acl add --user * --deny --operation Write --topic orders")
     login = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", "sasl.username=eve", "sasl.password=x")
 
@@ -215,6 +209,6 @@ def test_a_certificate_near_its_end(cluster, tmp_path):
     pem = tmp_path / "server.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=localhost", "-days", "10",
                     "-keyout", pem, "-out", pem], check=True, capture_output=True)
-    watched = Watched(cluster)
-    watched.add_listener("SSL", {"ssl.keystore.type": "PEM", "ssl.keystore.location": pem})
+    watched = Watched(cluster, config={"ssl.keystore.type": "PEM", "ssl.keystore.location": pem})
+    watched.node.add_listener("SSL")
     watched.start().expect("CertificateExpiring")

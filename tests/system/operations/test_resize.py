@@ -6,7 +6,7 @@ import os
 import signal
 
 import pytest
-from operations.mixed_load import MixedLoad, add_settings, new_cluster
+from operations.mixed_load import MixedLoad, new_cluster
 
 from harness.waiting import eventually
 
@@ -161,7 +161,7 @@ def test_a_move_between_directories_is_throttled_and_outlasts_a_crash(cluster, t
     nodes = cluster(1, {**FAST, "quota.window.num": 2}, start=False)
     node = nodes.node(1)
     second = node.scratch / "second"
-    add_settings(node, {"log.dirs": f"{node.data},{second}", "cordoned.log.dirs": second})
+    node.own_config |= {"log.dirs": f"{node.data},{second}", "cordoned.log.dirs": second}
     nodes.start()
     run(nodes, "topic create orders --partitions 2")
     run(nodes, "produce orders --partition 0", input=("x" * 999 + "\n") * 30_000)

@@ -43,8 +43,7 @@ def add_small_disk(node):
     node.small = node.scratch / "small"
     node.small.mkdir()
     mount("-t", "tmpfs", "-o", "size=64m", "none", node.small)
-    properties = node.properties
-    node.properties = lambda more: properties({**more, "log.dirs": f"{node.data},{node.small}"})
+    node.own_config["log.dirs"] = f"{node.data},{node.small}"
 
 
 def exercise(cluster, rounds, chance):

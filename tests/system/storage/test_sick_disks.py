@@ -12,7 +12,6 @@ from confluent_kafka.admin import AdminClient
 from storage.common import fill, frozen, mount, small_disks
 
 from harness import web
-from harness.ports import free_port
 from harness.waiting import eventually
 from harness.zookeeper.ensemble import four_letters
 from harness.zookeeper.zookeeper_server import Server
@@ -27,10 +26,8 @@ def disks():
 
 
 def set_up(node, settings):
-    node.http = f"127.0.0.1:{free_port()}"
-    properties = node.properties
-    node.properties = lambda more: properties({**more, **settings,
-                                               "glasslog.metrics.listener": node.http})
+    node.open_http_port()
+    node.own_config |= settings
 
 
 def get(node, path):

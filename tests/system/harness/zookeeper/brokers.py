@@ -92,7 +92,7 @@ class ZooKeeperBroker(Node):
     def properties(self, more):
         return {"broker.id": self.id, "zookeeper.connect": self.cluster.connect_string,
                 "listeners": f"PLAINTEXT://{self.broker}", "log.dirs": self.data,
-                **(self.cluster.kafka_config if self.is_kafka else {}), **more}
+                **(self.cluster.kafka_config if self.is_kafka else {}), **more, **self.own_config}
 
 
 class ZooKeeperBrokers(Brokers):
