@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Compares the time and the memory of a compaction with those of Apache Kafka."""
 import random
 import shutil

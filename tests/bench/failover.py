@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """How long a partition accepts no records after kill -9 of its leader, with default settings.
 
 A topic with one partition has three replicas. Several producers with acks=all send records

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Measures how long a group of 1,000 members on 1,000 partitions needs for a stable assignment.
 
 The members are coroutines with a connection each, which send group requests and fetch no records.

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Measures a secure node. Run it with the Python of tests/system/setup.sh.
 
 timing  the time to reject a wrong password and an unknown user

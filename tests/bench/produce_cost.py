@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Counts with valgrind the instructions that a broker spends on Produce requests with acks=all and
 values of 100 bytes. Name the programs of two versions to compare them:
 

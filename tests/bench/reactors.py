@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Shows how the work of 32 producers on 64 partitions divides among reactors: the CPU time of a record,
 and the share of the busiest thread, which reactor 0 cannot exceed. That reactor leaves the main thread
 after a slow write. Throughput would need more cores than reactors.

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Measures a share group on one node of Glasslog, and then of Apache Kafka: the throughput with
 1, 10 and 100 workers, and the time from a release to the next delivery. Only --full gives Java its
 optimizing compiler and a warm-up, so only its results are comparable."""

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Measures how long a node with many partitions takes until it serves them all. Each partition gets a
 record before the first two starts. Name the programs of two versions to compare them:
 

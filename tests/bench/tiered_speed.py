@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Measures one partition on one node with a directory as its store: the copy to the store, and one
 reader with Fetch requests of 1 MiB. The files are in the page cache. Only --full gives Java its
 optimizing compiler and a warm-up, so only its results are comparable. --count: megabytes."""

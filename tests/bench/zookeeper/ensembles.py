@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """Glasslog beside Apache ZooKeeper, with default settings. The two take turns in every round, and
 the one that waits is idle. The figures are medians, after one round that warms up the JVM."""
 import argparse

@@ -1,3 +1,4 @@
+#!/usr/bin/env python3
 """How the controller's fail-over grows with the number of partitions, in both modes.
 
 Three brokers hold three replicas of each partition. The one that is the controller is killed.

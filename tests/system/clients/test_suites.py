@@ -1,6 +1,6 @@
 """The test suites of librdkafka and kafka-python, unchanged, from their packages.
 
-Tests of features that Glasslog does not have are left out, unless --only names them. To find out
+Tests of transactions, share groups, TLS and SASL are left out, unless --only names them. To find out
 whether a failure is the broker's, run the same test with --kafka.
 """
 import collections
