@@ -114,6 +114,7 @@ def test_no_default_weakens_a_protection(translate, tmp_path):
     (tmp_path / "secret").write_text("chosen\n")
     sasl = "LISTENERS=SASL_PLAINTEXT://:1 KAFKA_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT"
 
+    assert "bitnami" in str(translate(f"KAFKA_CFG_{sasl}"))
     assert "bitnami" not in str(translate(f"KAFKA_{sasl} KAFKA_CFG_NUM_PARTITIONS=2 KAFKA_CLIENT_PASSWORDS="))
     assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} KAFKA_CLIENT_PASSWORDS_FILE={tmp_path}/secret"))
     assert "bitnami" not in str(translate(f"KAFKA_CFG_{sasl} EXTRA_ARGS=-Djava.security.auth.login.config=jaas"))

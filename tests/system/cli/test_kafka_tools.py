@@ -182,13 +182,12 @@ def test_the_sample_settings_serve_groups_and_transactions(terminal, spawn, samp
 
 
 @pytest.mark.parametrize("option", ["--bootstrap-server", "--zookeeper"])
-def test_a_tool_says_at_once_that_no_server_runs(terminal, option):
-    line = [terminal.program, "kafka-topics", "--list", option, "127.0.0.1:1"]
-    with subprocess.Popen(line, stderr=subprocess.PIPE, text=True) as waiting:
-        assert "Connection refused" in waiting.stderr.readline()
-        with pytest.raises(subprocess.TimeoutExpired):
-            waiting.wait(1)
-        waiting.kill()
+def test_a_tool_says_at_once_that_no_server_runs(spawn, option):
+    waiting = spawn("kafka-topics", "--list", option, "127.0.0.1:1")
+
+    assert "Connection refused" in waiting.stderr.readline()
+    with pytest.raises(subprocess.TimeoutExpired):
+        waiting.wait(1)
 
 
 def test_offsets_move_only_where_and_when_they_are_told(tool):

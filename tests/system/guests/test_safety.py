@@ -52,7 +52,7 @@ def test_an_answer_cannot_add_a_guest_to_an_exercise(terminal):
 def test_no_line_smuggles_a_guest_into_a_received_scenario(terminal, step):
     (terminal.folder / "sent.scenario").write_text(f"cluster brokers 1\n{step}\n")
 
-    terminal("sim trace serve sent.scenario", input="end\n", code=2)
+    assert "unexpected word 'guest'" in terminal("sim trace serve sent.scenario", input="end\n", code=2)
 
 
 @pytest.mark.parametrize(("name", "flags", "prints"), [

@@ -297,7 +297,8 @@ raise SystemExit(name)""")
 
     found = search(shop, "names.py", "--with=python3 till.py", code=1)
 
-    assert "guest    evil" not in shop("sim run --print", found["scenario"])
+    guests = re.findall(r"(?m)^guest +(\w+)", shop("sim run --print", found["scenario"]))
+    assert sorted(guests) == ["names", "till"]
 
 
 def test_a_mistake_of_the_broker_is_found_through_a_guest(shop):
@@ -325,7 +326,7 @@ def test_exactly_once_is_checked_without_a_checker(shop):
     (["--", "sh", "leader.sh"], None, "leader2"),
     (["--env=A B=1", "--", "true"], 2, "'A B' is not a variable"),
     (["--topic=a b", "--", "true"], 2, "'a b' is not a topic"),
-    (["--", "getent", "hosts", "example.org"], None, "example.org"),
+    (["--", "getent", "hosts", "example.org"], 5, "looks up the host example.org"),
     (["--topic=orders:0", "--", "true"], 2, "NAME or NAME:PARTITIONS"),
     (["--seeds=x", "--", "true"], 2, "neither a count nor a range"),
     (["--", "sh", "-c", "a\nb"], 2, "put a longer program into a file")])

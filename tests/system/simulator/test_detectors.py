@@ -140,6 +140,7 @@ def test_each_property_has_a_mistake(terminal):
     found = {name for row in DIRECT + FULL + UNPROMISED for name in row[2].split()}
     found |= set(re.findall(r'"detector": "([^"]+)"', exhibits)) | BY_MUTANTS | set(GUESTS)
 
+    assert "log-contiguous" in properties, "the table of the reference has another form"
     assert properties - found == set()
 
 

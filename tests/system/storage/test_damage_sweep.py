@@ -220,14 +220,14 @@ class Play:
         return self.chance.choice(self.brokers) if self.case.role == "voter" else leader
 
     def run(self):
-        """Returns the breaches of the rule. Except for a follower, all brokers stop, and the damaged
-        one returns first."""
+        """Returns the breaches of the rule, or None if the damage would change no file. Except for a
+        follower, all brokers stop, and the damaged one returns first."""
         victim = self.prepare()
         others = [] if self.case.role == "follower" else [n for n in self.brokers if n is not victim]
         stop([victim, *others], self.case.stop)
         path = inflict(self.case, victim.data, victim.scratch / "earlier", self.chance)
         if path is None:
-            pytest.skip("this damage would change no file")
+            return None
         print(f"damaged {path}; durable: {self.is_durable}")
         kept = {name: [one.data for one in batches.each(victim.data / name)]
                 for name in stored_batches(victim.data, "*.log")}
@@ -290,6 +290,8 @@ def pytest_generate_tests(metafunc):
 def test_a_drawn_damage_does_no_harm(cluster, options, drawn):
     breaches = Play(cluster, options, drawn).run()
 
+    if breaches is None:
+        pytest.skip("this damage would change no file")
     if breaches and options.kafka:
         pytest.xfail("; ".join(breaches))
     assert not breaches
@@ -299,4 +301,4 @@ def test_a_drawn_damage_does_no_harm(cluster, options, drawn):
                                   Case("follower", "sealed_segment", "zeroed", "kill"),
                                   Case("single", "txn_index", "missing", "clean")], ids=str)
 def test_a_typical_damage_does_no_harm(cluster, options, case):
-    assert not Play(cluster, options, case).run()
+    assert Play(cluster, options, case).run() == []
