@@ -32,8 +32,8 @@ struct WatchedRun {
         RunOptions options;
         options.observe = [this](const trace::Event& event) { see(event); };
         const RunReport report = run_scenario(*scenario, scenario->seed, std::move(options));
-        EXPECT_EQ(report.problems, std::vector<std::string>())
-            << text << testing::PrintToString(operator_lines);
+        EXPECT_EQ(report.code, RunCode::holds)
+            << report_text(report) << text << testing::PrintToString(operator_lines);
     }
 
     void see(const trace::Event& event) {
