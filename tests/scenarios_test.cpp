@@ -16,6 +16,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <set>
@@ -56,9 +57,12 @@ std::vector<std::string> scenario_files() {
     return files;
 }
 
+auto parse_file(const std::string& file) {
+    return parse_scenario(read(fs::path(GLASSLOG_SOURCE_DIR) / "scenarios" / file), file);
+}
+
 Scenario load(const std::string& file) {
-    const fs::path path = fs::path(GLASSLOG_SOURCE_DIR) / "scenarios" / file;
-    auto scenario = parse_scenario(read(path), file);
+    auto scenario = parse_file(file);
     EXPECT_TRUE(scenario.has_value()) << scenario.error().text();
     return *std::move(scenario);
 }
@@ -139,6 +143,10 @@ const std::string& expected_failure(const std::string& file) {
     return found == reasons.end() ? unknown : found->second;
 }
 
+bool is_in_course(const std::string& file) {
+    return file.starts_with("lessons/");
+}
+
 // The verdicts of the exercises are tested by scenarios/exercises_test.cpp.
 bool is_exercise(const std::string& file) {
     return file.starts_with("lessons/exercises/");
@@ -167,7 +175,18 @@ TEST(RecordedHashTest, ExercisesAndExhibitsHaveTheirs) {
     }
 }
 
+// Each suite gets the files that its tests apply to, and GoogleTest fails one that gets none.
 class ScenarioFile : public testing::TestWithParam<std::string> {};
+
+class ShrunkFailure : public ScenarioFile {};
+
+class WrittenScenario : public ScenarioFile {};
+
+class ScenarioWithMistake : public ScenarioFile {};
+
+class LessonFile : public ScenarioFile {};
+
+class FileOfTheCourse : public ScenarioFile {};
 
 // These are failures of the fuzzer in their smallest form: faults of the broker, and false alarms.
 bool is_shrunk(const std::string& file) {
@@ -175,8 +194,7 @@ bool is_shrunk(const std::string& file) {
 }
 
 // Only its own seed is sure to reach the situation. With another one, a fault may have no effect.
-TEST_P(ScenarioFile, AShrunkFailureHoldsWithItsOwnSeed) {
-    if (!is_shrunk(GetParam())) return;
+TEST_P(ShrunkFailure, HoldsWithItsOwnSeed) {
     const Scenario scenario = load(GetParam());
 
     const RunReport own = run_scenario(scenario, scenario.seed);
@@ -189,12 +207,15 @@ TEST_P(ScenarioFile, AShrunkFailureHoldsWithItsOwnSeed) {
     }
 }
 
-TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
-    if (is_exercise(GetParam()) || is_shrunk(GetParam())) return;
+bool is_written(const std::string& file) {
+    return !is_exercise(file) && !is_shrunk(file);
+}
+
+TEST_P(WrittenScenario, HasTheExpectedVerdictWithEverySeed) {
     const Scenario scenario = load(GetParam());
     const bool is_twin = !scenario.twin_of.empty();
     // Lessons have few records, so that each one can be seen.
-    const std::int64_t load_min = GetParam().starts_with("lessons/") ? 5 : 100;
+    const std::int64_t load_min = is_in_course(GetParam()) ? 5 : 100;
     std::map<std::string, bool> is_reached;  // by the text of a `sometimes` line
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
@@ -213,10 +234,14 @@ TEST_P(ScenarioFile, HasTheExpectedVerdictWithEverySeed) {
     EXPECT_THAT(is_reached, testing::Each(testing::Pair(testing::_, true)));
 }
 
+bool has_mistake(const std::string& file) {
+    const auto scenario = parse_file(file);
+    return scenario && !scenario->mistake.empty();
+}
+
 // Otherwise the twin would fail for another reason than its mistake.
-TEST_P(ScenarioFile, ATwinHoldsWithoutItsMistake) {
+TEST_P(ScenarioWithMistake, HoldsWithoutIt) {
     Scenario scenario = load(GetParam());
-    if (scenario.mistake.empty()) return;
     scenario.mistake.clear();
 
     for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
@@ -235,14 +260,10 @@ TEST_P(ScenarioFile, PrintsAsAScenarioThatParsesToTheSame) {
     EXPECT_EQ(print(*again), printed);
 }
 
-TEST_P(ScenarioFile, EveryLessonHasATwin) {
-    if (is_exercise(GetParam())) return;
-    const Scenario scenario = load(GetParam());
-    // The scenarios in regressions/ search for unknown mistakes, so they have no twin.
-    if (!scenario.twin_of.empty() || GetParam().starts_with("regressions/")) return;
+TEST_P(LessonFile, HasATwin) {
     const std::string twin = "lessons/twins/" + fs::path(GetParam()).filename().string();
 
-    EXPECT_EQ(load(twin).twin_of, scenario.title);
+    EXPECT_EQ(load(twin).twin_of, load(GetParam()).title);
 }
 
 template <typename T>
@@ -279,8 +300,7 @@ bool is_lesson(const std::string& file) {
     return fs::path(file).parent_path() == "lessons";
 }
 
-TEST_P(ScenarioFile, ALessonOrTwinHasShortSentencesInBothLanguages) {
-    if (!GetParam().starts_with("lessons/")) return;
+TEST_P(FileOfTheCourse, HasShortSentencesInBothLanguages) {
     const Scenario scenario = load(GetParam());
 
     EXPECT_NE(scenario.title_pt, "");
@@ -300,8 +320,7 @@ TEST_P(ScenarioFile, ALessonOrTwinHasShortSentencesInBothLanguages) {
     }
 }
 
-TEST_P(ScenarioFile, ALessonAsksAQuestionThatTheRunAnswers) {
-    if (!is_lesson(GetParam())) return;
+TEST_P(LessonFile, AsksAQuestionThatTheRunAnswers) {
     const Scenario scenario = load(GetParam());
 
     EXPECT_FALSE(steps_of<AskStep>(scenario).empty());
@@ -317,8 +336,7 @@ TEST_P(ScenarioFile, ALessonAsksAQuestionThatTheRunAnswers) {
 }
 
 // The GUI runs the printed scenario again, with branch lines.
-TEST_P(ScenarioFile, APrintedLessonHasTheSameRun) {
-    if (!is_lesson(GetParam())) return;
+TEST_P(LessonFile, HasTheSameRunWhenItIsPrinted) {
     const Scenario scenario = load(GetParam());
 
     const auto again = parse_scenario(print(scenario), "printed");
@@ -347,7 +365,18 @@ std::string test_name(const testing::TestParamInfo<std::string>& file) {
     return name;
 }
 
+auto files_where(bool (*applies)(const std::string&)) {
+    std::vector<std::string> files = scenario_files();
+    std::erase_if(files, std::not_fn(applies));
+    return testing::ValuesIn(files);
+}
+
 INSTANTIATE_TEST_SUITE_P(All, ScenarioFile, testing::ValuesIn(scenario_files()), test_name);
+INSTANTIATE_TEST_SUITE_P(All, ShrunkFailure, files_where(is_shrunk), test_name);
+INSTANTIATE_TEST_SUITE_P(All, WrittenScenario, files_where(is_written), test_name);
+INSTANTIATE_TEST_SUITE_P(All, ScenarioWithMistake, files_where(has_mistake), test_name);
+INSTANTIATE_TEST_SUITE_P(All, LessonFile, files_where(is_lesson), test_name);
+INSTANTIATE_TEST_SUITE_P(All, FileOfTheCourse, files_where(is_in_course), test_name);
 
 }  // namespace
 }  // namespace glasslog::sim
