@@ -204,6 +204,7 @@ TEST(DamageSweepTest, NoDamageOfOneServerBreaksTheRule) {
     }
 
     fmt::print("{} scenarios, in {} of which a server has met the damage\n", run_count, met_count);
+    ASSERT_GT(run_count, 0U) << "GLASSLOG_SWEEP and GLASSLOG_SEEDS select no scenario";
     if (!environment("GLASSLOG_SWEEP").empty()) return;
     EXPECT_GT(met_count * 3, run_count);
     if (environment("GLASSLOG_FULL").empty()) return;
