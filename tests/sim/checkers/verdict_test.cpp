@@ -3,6 +3,7 @@
 #include "sim/checkers/expectations.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -13,6 +14,8 @@
 namespace glasslog::sim {
 namespace {
 
+using test::parsed;
+using test::run;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -23,19 +26,9 @@ using testing::Pair;
 const std::string one_broker = "cluster brokers 1\ntopic orders\n";
 const std::string one_producer = one_broker + "load p1 produce orders rate 20/s\nend at 1s\n";
 
-Scenario parsed(const std::string& text) {
-    auto scenario = parse_scenario(text, "x");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return *std::move(scenario);
-}
-
 std::string error_of(const std::string& text) {
     const auto scenario = parse_scenario(text, "x");
     return scenario ? "" : scenario.error().text();
-}
-
-RunReport run(const std::string& text, RunOptions options = {}) {
-    return run_scenario(parsed(text), 1, std::move(options));
 }
 
 PropertyResult result_of(const RunReport& report, const Property& property) {

@@ -2,17 +2,16 @@
 
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
-#include "sim/checkers/parse.hpp"
 #include "sim/language/parser/fault_parser.hpp"
 #include "sim/language/timeouts.hpp"
 #include "sim/run/chaos.hpp"
 #include "sim/run/run.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <map>
 #include <set>
@@ -23,12 +22,6 @@ namespace {
 namespace kinds = trace::kinds;
 
 constexpr std::int16_t produce_key = 0;
-
-Scenario harsh_scenario(const std::string& text) {
-    auto scenario = parse_scenario(text, "harsh");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return *scenario;
-}
 
 struct Observed {
     RunReport report;
@@ -41,12 +34,12 @@ Observed observe_run(const std::string& text, std::uint64_t seed = 1) {
     RunOptions options;
     options.observe = [&run](const trace::Event& event) { run.events.push_back(event); };
     options.on_random_fault = [&run](const TimedFault& one) { run.random_faults.push_back(one); };
-    run.report = run_scenario(harsh_scenario(text), seed, std::move(options));
+    run.report = run_scenario(test::parsed(text), seed, std::move(options));
     return run;
 }
 
 void expect_to_hold(const std::string& text) {
-    const RunReport report = run_scenario(harsh_scenario(text), 1);
+    const RunReport report = test::run(text);
     EXPECT_EQ(report.code, RunCode::holds) << report.verdict << "\n" << text;
 }
 
@@ -78,9 +71,7 @@ const std::string one_quiet_broker =
 TEST(RarePathTest, TheRegressionScenariosTakeEveryPathAndHold) {
     std::set<std::string> taken;
     for (const char* const name : {"rare-paths", "rare-paths-zookeeper", "rare-paths-clients"}) {
-        std::ifstream file(
-            fmt::format("{}/scenarios/regressions/harsh/{}.scenario", GLASSLOG_SOURCE_DIR, name));
-        const std::string text(std::istreambuf_iterator<char>(file), {});
+        const std::string text = test::scenario_text(fmt::format("regressions/harsh/{}", name));
         for (std::uint64_t seed = 1; seed <= 3; ++seed) {
             const Observed run = observe_run(text, seed);
             EXPECT_EQ(run.report.code, RunCode::holds) << name << ": " << run.report.verdict;
@@ -146,11 +137,11 @@ TEST(TriggerTest, ATriggerThatEndsBeforeItFiresHasTestedNothing) {
 // Returns the pairs of sender and receiver whose messages were lost.
 std::set<std::string> links_that_lose(const std::string& cluster, const std::string& cut) {
     const Scenario scenario =
-        harsh_scenario(fmt::format("cluster brokers 2 {}\ntopic orders partitions 2 replicas "
-                                   "2\nload p1 produce orders rate 20/s keyed\n"
-                                   "at 1s {} for 700ms\nend at 2s\n",
-                                   cluster,
-                                   cut));
+        test::parsed(fmt::format("cluster brokers 2 {}\ntopic orders partitions 2 replicas "
+                                 "2\nload p1 produce orders rate 20/s keyed\n"
+                                 "at 1s {} for 700ms\nend at 2s\n",
+                                 cluster,
+                                 cut));
     std::map<std::pair<NodeId, std::int64_t>, NodeId> receivers;
     std::set<std::pair<NodeId, NodeId>> links;
     RunOptions options;
@@ -226,7 +217,7 @@ TEST(HarshChaosTest, PastTimeoutOutlastsEachTimeoutThatFitsTheRun) {
     const std::string text =
         "cluster brokers b1 replica.lag.time.max.ms=4000\n"
         "chaos from 1s to 100s { clock-skew 1/s past-timeout } on brokers\nend at 200s\n";
-    const std::vector<Duration> timeouts = timeouts_of(harsh_scenario(text));
+    const std::vector<Duration> timeouts = timeouts_of(test::parsed(text));
 
     std::set<std::int64_t> outlasted_ms;
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
@@ -249,16 +240,15 @@ TEST(HarshChaosTest, ARestoreIsSkippedWithoutABackupAndAWipeOnAClient) {
     EXPECT_TRUE(run.report.problems.empty()) << run.report.verdict;
 }
 
-TEST(HarshChaosTest, TheNewWordsOfALineArePrinted) {
+TEST(HarshChaosTest, ALinePrintsAllItsModifiers) {
     const std::string line = "from 1s to 2s paired together varied { crash 1/s past-timeout }";
 
-    EXPECT_NE(
-        print(harsh_scenario("cluster brokers b1\nchaos " + line + " on brokers\n")).find(line),
-        std::string::npos);
+    EXPECT_NE(print(test::parsed("cluster brokers b1\nchaos " + line + " on brokers\n")).find(line),
+              std::string::npos);
 }
 
 TEST(HarshChaosTest, AVariedLineCutsALoadFromServersInsteadOfOtherLoads) {
-    const Scenario scenario = harsh_scenario(
+    const Scenario scenario = test::parsed(
         "cluster brokers 2 controllers 1\ntopic t\nload p1 produce t count 1\n"
         "load r1 consume t\nchaos from 1s to 9s varied { cut 20/s ..10ms } on clients\n");
     std::set<std::string> peers;
@@ -282,7 +272,7 @@ TEST(HarshChaosTest, DrawnArgumentsAreLegalAndDiffer) {
             const std::string text = print_fault(step);
 
             const Scenario read =
-                harsh_scenario("cluster brokers 2 controllers 1\nchaos at 1s " + text);
+                test::parsed("cluster brokers 2 controllers 1\nchaos at 1s " + text);
 
             EXPECT_EQ(print_fault(read.timed_faults.at(0).step), text);
             texts.insert(text);

@@ -1,8 +1,8 @@
 // Whole runs in which groups, transactions and the operator meet what Kafka allows. Each must hold
-// with all properties on, and must have made real comparisons.
+// with all properties on and make real comparisons, unless it has a planted mistake.
 
-#include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <gmock/gmock.h>
 
@@ -13,19 +13,14 @@
 namespace glasslog::sim {
 namespace {
 
-RunReport run_lines(const std::string& text) {
-    const auto scenario = parse_scenario(text, "settling");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return run_scenario(*scenario, 1);
-}
-
 testing::AssertionResult holds_and_compares(const std::string& text, std::string_view name) {
-    const RunReport report = run_lines(text);
+    const RunReport report = test::run(text);
     if (report.code != RunCode::holds) return testing::AssertionFailure() << report_text(report);
     const auto result = std::ranges::find_if(report.properties, [name](const PropertyResult& one) {
         return one.property->name == name;
     });
-    if (result->comparisons > 0) return testing::AssertionSuccess();
+    if (result != report.properties.end() && result->comparisons > 0)
+        return testing::AssertionSuccess();
     return testing::AssertionFailure() << name << " has compared nothing";
 }
 
@@ -38,7 +33,7 @@ const std::string quick_groups =
 
 TEST(SettlingTest, FindsTwoStaticOwners) {
     const RunReport report =
-        run_lines("mistake assign-before-revocation\ncluster brokers 1" + quick_groups +
+        test::run("mistake assign-before-revocation\ncluster brokers 1" + quick_groups +
                   "topic t partitions 2\nload p produce t rate 200/s count 6 keyed\n"
                   "load a consume t group g protocol consumer work 1s static\n"
                   "load b consume t group g protocol consumer static later\n"
@@ -58,7 +53,7 @@ TEST(SettlingTest, ALateGroupReadsACompactedTopic) {
 }
 
 TEST(SettlingTest, AConsumerWithoutAPermissionDoesNotExcuseAStuckQueue) {
-    const RunReport report = run_lines(
+    const RunReport report = test::run(
         "mistake share-no-delivery-limit\ncluster brokers 1 controllers 1\ntopic t\n"
         "load p produce t count 3\nload w consume t share q poison 1 work 500ms\n"
         "load thief consume t\nsecurity sasl acls allow-without-acl\nuser eve\n"
@@ -77,7 +72,7 @@ TEST(SettlingTest, AGroupWithoutAPermissionExcusesOnlyItself) {
         "end at 2s\n";
 
     EXPECT_TRUE(holds_and_compares(lines, "queue-drains"));
-    EXPECT_THAT(report_text(run_lines("mistake share-no-delivery-limit\n" + lines)),
+    EXPECT_THAT(report_text(test::run("mistake share-no-delivery-limit\n" + lines)),
                 testing::HasSubstr("queue-drains violated"));
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -22,17 +23,6 @@ inline const std::string crashes =
     three_brokers +
     "chaos from 2s to 7s { crash 1/s, pause 1/s ..100ms } on brokers\n"
     "always acked-records-kept\nend at 8s\n";
-
-inline Scenario parsed(const std::string& text) {
-    auto scenario = parse_scenario(text, "x");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return *std::move(scenario);
-}
-
-inline RunReport run(const std::string& text) {
-    const Scenario scenario = parsed(text);
-    return run_scenario(scenario, scenario.seed);
-}
 
 inline std::vector<TimedFault> random_faults(const Scenario& scenario) {
     std::vector<TimedFault> faults;

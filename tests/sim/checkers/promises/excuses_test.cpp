@@ -1,15 +1,13 @@
 // Each row is a run that holds because a checker excuses something, and the smallest change after
 // which that checker must object.
 
-#include "sim/checkers/parse.hpp"
 #include "sim/checkers/servers/chores.hpp"
 #include "sim/history/history.hpp"
 #include "sim/run/run.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <gmock/gmock.h>
 
-#include <fstream>
-#include <iterator>
 #include <ostream>
 #include <string>
 
@@ -28,14 +26,7 @@ void PrintTo(const Excuse& excuse, std::ostream* out) {
 }
 
 std::string regression(const std::string& name) {
-    std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/regressions/allowed/" + name + ".scenario");
-    return {std::istreambuf_iterator<char>(file), {}};
-}
-
-RunReport run_excused(const std::string& text) {
-    const auto scenario = parse_scenario(text, "excuses");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return run_scenario(*scenario, scenario->seed);
+    return test::scenario_text("regressions/allowed/" + name);
 }
 
 const std::string quick_sessions =
@@ -206,8 +197,8 @@ const Excuse excuses[]{
 class ExcusesTest : public testing::TestWithParam<Excuse> {};
 
 TEST_P(ExcusesTest, CoversItsCaseButNotTheNearestMistake) {
-    const RunReport allowed = run_excused(GetParam().allowed);
-    const RunReport mistaken = run_excused(GetParam().mistake + GetParam().allowed);
+    const RunReport allowed = test::run(GetParam().allowed);
+    const RunReport mistaken = test::run(GetParam().mistake + GetParam().allowed);
 
     EXPECT_EQ(allowed.code, RunCode::holds) << report_text(allowed);
     EXPECT_THAT(report_text(mistaken), testing::HasSubstr(GetParam().complaint));
@@ -228,11 +219,11 @@ TEST(UncleanElectionTest, OnlyTheSettingExcusesAWinnerThatLeavesOrRecordsThatRet
     for (std::string text : {winner_leaves,
                              regression("replication/log-start-repeated"),
                              regression("replication/unclean-election-in-one-commit")}) {
-        EXPECT_EQ(run_excused(text).code, RunCode::holds) << text;
+        EXPECT_EQ(test::run(text).code, RunCode::holds) << text;
 
         text.erase(text.find(setting), setting.size());
 
-        EXPECT_THAT(report_text(run_excused("mistake unclean-election\n" + text)),
+        EXPECT_THAT(report_text(test::run("mistake unclean-election\n" + text)),
                     testing::HasSubstr("leader-candidate-complete violated"));
     }
 }
@@ -272,10 +263,10 @@ TEST(RetentionTest, MaySpareOnlyTheLastSegmentOfAFollowerThatNoLeaderHasCompared
 
 TEST(EndOfAServerTest, ADamagedFileExcusesItOnlyIfThatFileCanBeTheCause) {
     const auto with_damage = [](const std::string& faults, const std::string& steps) {
-        return run_excused("cluster brokers b1 controllers c1" + quick_sessions +
-                           "initial.broker.registration.timeout.ms=3000\n"
-                           "topic t\nload p produce t count 3\nat 1s crash b1\n" +
-                           faults + " restart b1\n" + steps + "end at 9s\n");
+        return test::run("cluster brokers b1 controllers c1" + quick_sessions +
+                         "initial.broker.registration.timeout.ms=3000\n"
+                         "topic t\nload p produce t count 3\nat 1s crash b1\n" +
+                         faults + " restart b1\n" + steps + "end at 9s\n");
     };
 
     const RunReport without_identity = with_damage(
@@ -294,9 +285,9 @@ TEST(EndOfAServerTest, ACopyExcusesOnlyTheRejectionOfItsOwnNodeId) {
         "cluster brokers b1 b2 controllers c1 initial.broker.registration.timeout.ms=2000" +
         quick_sessions + "\nat 1s crash b1\n clone b1\nat 3s restart b1\nend at 7s\n";
 
-    EXPECT_EQ(run_excused(text).code, RunCode::holds);
-    EXPECT_THAT(report_text(run_excused(text + "branch at 3s cut b2 | c1 for 3s\n"
-                                               "branch at 3s crash b2 for 100ms\n")),
+    EXPECT_EQ(test::run(text).code, RunCode::holds);
+    EXPECT_THAT(report_text(test::run(text + "branch at 3s cut b2 | c1 for 3s\n"
+                                             "branch at 3s crash b2 for 100ms\n")),
                 testing::HasSubstr("b2 could not start"));
 }
 

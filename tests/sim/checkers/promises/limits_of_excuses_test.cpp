@@ -17,15 +17,14 @@
 #include "sim/properties/clients.hpp"
 #include "sim/run/run.hpp"
 #include "sim/world/sim_store.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include <algorithm>
-#include <fstream>
 #include <functional>
 #include <initializer_list>
-#include <iterator>
 #include <map>
 #include <string>
 
@@ -34,12 +33,6 @@ namespace {
 
 using testing::HasSubstr;
 namespace kinds = trace::kinds;
-
-RunReport run_with_fault(const std::string& text) {
-    const auto scenario = parse_scenario(text, "limits");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    return run_scenario(*scenario, scenario->seed);
-}
 
 std::string stored_twice(const std::string& controllers, const std::string& fault) {
     return "cluster brokers 3 controllers " + controllers +
@@ -52,7 +45,7 @@ std::string stored_twice(const std::string& controllers, const std::string& faul
 }
 
 TEST(LimitsOfExcusesTest, ACopyOfOneVoterDoesNotExcuseTheOthers) {
-    const RunReport report = run_with_fault(
+    const RunReport report = test::run(
         "cluster brokers 1 controllers 5\nmistake kraft-no-flush\nload a1 topics rate 10/s\n"
         "at 100ms clone c5 for 1ms\nend at 2s\n");
 
@@ -61,7 +54,7 @@ TEST(LimitsOfExcusesTest, ACopyOfOneVoterDoesNotExcuseTheOthers) {
 
 TEST(LimitsOfExcusesTest, AMeddlerDoesNotExcuseAnotherTopic) {
     const RunReport report =
-        run_with_fault(stored_twice("3", "at 2s meddle p2 | leader(other-0) for 300ms"));
+        test::run(stored_twice("3", "at 2s meddle p2 | leader(other-0) for 300ms"));
 
     EXPECT_EQ(report.code, RunCode::violated) << report_text(report);
     for (const Violation& violation : report.violations)
@@ -69,7 +62,7 @@ TEST(LimitsOfExcusesTest, AMeddlerDoesNotExcuseAnotherTopic) {
 }
 
 TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
-    const RunReport report = run_with_fault(stored_twice("1", "at 1s clone c1 for 100ms"));
+    const RunReport report = test::run(stored_twice("1", "at 1s clone c1 for 100ms"));
 
     EXPECT_EQ(report.code, RunCode::false_green);
     EXPECT_TRUE(report.have_promises_ended);
@@ -80,7 +73,7 @@ TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
 // A wipe leaves one of two voters without a majority, but two of three have one.
 TEST(LimitsOfExcusesTest, AWipeEndsThePromisesOnlyIfTheThirdVoterWasNeverSynced) {
     const auto after_power_loss = [](const std::string& time) {
-        return run_with_fault(fmt::format(
+        return test::run(fmt::format(
             "cluster brokers 1 controllers 3\ndisk fsync 100ms crash-model lose-unsynced\n"
             "topic orders replicas 1\nload p1 produce orders rate 2/s\n"
             "at 5s remove-voter c3\nat 9s add-voter c3\nat {0} power-loss c1\n"
@@ -279,18 +272,12 @@ TEST(LimitsOfExcusesTest, AResumedProducerMayStayUnservedOnlyIfAnAclDeniesIt) {
                 HasSubstr("does not serve a client"));
 }
 
-std::string allowed_scenario(const std::string& name) {
-    std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/regressions/allowed/" + name + ".scenario");
-    return {std::istreambuf_iterator<char>(file), {}};
-}
-
 // Calls `mistake` at that time of the run, and returns the report.
 std::string report_with(const std::string& text,
                         std::int64_t at_ms,
                         const std::function<void(World&)>& mistake) {
-    const auto scenario = parse_scenario(text, "limits");
-    CHECK(scenario.has_value(), "{}", scenario.error().text());
-    sim::Run run(*scenario, scenario->seed, {});
+    const Scenario scenario = test::parsed(text);
+    sim::Run run(scenario, scenario.seed, {});
     run.run_until(Instant() + Duration::milliseconds(at_ms));
     mistake(run.world());
     return report_text(run.finish());
@@ -310,7 +297,8 @@ TEST(LimitsOfExcusesTest, ALogWithoutALeaderStillNeedsTheStoreFromTheLogStartOn)
         const_cast<std::map<std::string, Bytes>&>(world.store().objects()).clear();
     };
 
-    EXPECT_THAT(report_with(allowed_scenario("storage/old-log-start-without-a-leader"),
+    EXPECT_THAT(report_with(test::scenario_text(
+                                "regressions/allowed/storage/old-log-start-without-a-leader"),
                             4800,
                             empty_the_store),
                 HasSubstr("neither on the disk nor in the store"));
@@ -324,9 +312,11 @@ TEST(LimitsOfExcusesTest, HalfARequestDoesNotHideASmallerLeak) {
         program.reactor(0).server().charge(unanswerable, 100);
     };
 
-    EXPECT_THAT(
-        report_with(allowed_scenario("clients/half-a-request-of-a-vanished-client"), 1500, leak),
-        HasSubstr("answered requests count for queued.max.request.bytes"));
+    EXPECT_THAT(report_with(test::scenario_text(
+                                "regressions/allowed/clients/half-a-request-of-a-vanished-client"),
+                            1500,
+                            leak),
+                HasSubstr("answered requests count for queued.max.request.bytes"));
 }
 
 TEST(LimitsOfExcusesTest, ARefusedConnectionExcusesAFencingOnlyUntilTheNextHeartbeat) {
@@ -499,7 +489,7 @@ TEST(LimitsOfExcusesTest, DelayedRecordsMayBeReadAgainOnlyOnceForEachDeletion) {
 
 TEST(LimitsOfExcusesTest, OnlyAFaultThatCanReachTheEnsembleExcusesAnExpiry) {
     const auto report_during = [](const std::string& fault) {
-        return report_text(run_with_fault(
+        return report_text(test::run(
             "mistake zk-timeouts-not-renewed\ncluster brokers 1 controllers 1 ensemble 3 "
             "remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=100\n"
             "topic t remote.storage.enable=true segment.ms=500\nload p produce t rate 2/s\n"

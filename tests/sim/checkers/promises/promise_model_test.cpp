@@ -2,13 +2,13 @@
 // scenarios have no `always` line, so only the model of the promises decides.
 
 #include "sim/checkers/basic_checks.hpp"
-#include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
 #include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/history/promises.hpp"
 #include "sim/run/run.hpp"
 #include "sim/specification/catalogue.hpp"
+#include "tests/sim/scenario_text.hpp"
 
 #include <gtest/gtest.h>
 
@@ -20,19 +20,13 @@
 namespace glasslog::sim {
 namespace {
 
-RunReport run_text(const std::string& text) {
-    const auto parsed = parse_scenario(text, "promises");
-    EXPECT_TRUE(parsed.has_value()) << parsed.error().text();
-    return parsed ? run_scenario(*parsed, parsed->seed) : RunReport();
-}
-
 testing::AssertionResult is_green(const std::string& text) {
-    const RunReport report = run_text(text);
+    const RunReport report = test::run(text);
     return testing::AssertionResult(report.code == RunCode::holds) << report_text(report);
 }
 
 testing::AssertionResult breaks(const std::string& text, const Property& property) {
-    const RunReport report = run_text(text);
+    const RunReport report = test::run(text);
     const bool is_found =
         std::ranges::count(report.violations, property.name, &Violation::property) > 0;
     return testing::AssertionResult(report.code == RunCode::violated && is_found)
@@ -41,7 +35,7 @@ testing::AssertionResult breaks(const std::string& text, const Property& propert
 
 // The run holds, although acknowledged records are lost.
 testing::AssertionResult loses_by(const std::string& text, LossReason reason) {
-    const RunReport report = run_text(text);
+    const RunReport report = test::run(text);
     const auto kept = std::ranges::find(report.properties,
                                         &property::acked_records_kept,
                                         &PropertyResult::property);
@@ -216,12 +210,12 @@ TEST(PromiseModelTest, TheBudgetSkipsOnlyWhatReplicationNeedNotSurvive) {
         "chaos at 1s power-loss b1 for 1s\nchaos at 1100ms crash b2 for 100ms\n"
         "end at 2s\n";
 
-    const RunReport demanding = run_text(text + "always acked-records-kept\n");
+    const RunReport demanding = test::run(text + "always acked-records-kept\n");
 
     EXPECT_EQ(demanding.code, RunCode::holds) << report_text(demanding);
     EXPECT_FALSE(demanding.chaos.skipped.contains("power-loss"));
     EXPECT_TRUE(demanding.chaos.skipped.contains("crash"));
-    EXPECT_TRUE(run_text(text).chaos.skipped.empty());
+    EXPECT_TRUE(test::run(text).chaos.skipped.empty());
 }
 
 // --- the answers, for facts that are set by hand
