@@ -70,6 +70,14 @@ void put_folder(StorageLab& lab, const fs::path& from, const std::string& to) {
     }
 }
 
+// Kafka leaves no seal, so even a clean start reads the last segment.
+void expect_only_a_scan_of_the_last_segment(const RecoveryReport& report) {
+    EXPECT_EQ(report.scanned_segment_count, 1U);
+    EXPECT_EQ(report.cut_bytes, 0U);
+    EXPECT_EQ(report.dropped_segment_count, 0U);
+    EXPECT_EQ(report.reason, "");
+}
+
 TEST(KafkaDirectoryTest, OpensAPartitionThatKafkaClosedCleanly) {
     const fs::path golden = fs::path(GLASSLOG_SOURCE_DIR) / "tests/golden/storage";
     StorageLab lab;
@@ -78,7 +86,7 @@ TEST(KafkaDirectoryTest, OpensAPartitionThatKafkaClosedCleanly) {
     const Loaded loaded = lab.must_open({.shutdown = Shutdown::clean});
 
     EXPECT_TRUE(loaded.recovery.was_unsealed);
-    EXPECT_EQ(loaded.recovery.cut_bytes, 0U);
+    expect_only_a_scan_of_the_last_segment(loaded.recovery);
     EXPECT_EQ(loaded.log_start, Offset(36));
     EXPECT_EQ(loaded.log_end, Offset(72));
     EXPECT_EQ(lab.log().segments().size(), 2U);
@@ -211,7 +219,8 @@ TEST(KafkaDirectoryTest, OpensABrokerThatWasStoppedCleanly) {
                      std::move(done));
         });
         ASSERT_TRUE(loaded && *loaded) << found.path;
-        EXPECT_EQ((*loaded)->recovery.cut_bytes, 0U) << found.path;
+        SCOPED_TRACE(found.path);
+        expect_only_a_scan_of_the_last_segment((*loaded)->recovery);
         EXPECT_EQ(lab.lab().runtime().trace.damage_counters().found_count, 0) << found.path;
         if (found.recovery_point > Offset(0)) {
             EXPECT_EQ(log.log_end(), found.recovery_point);

@@ -189,7 +189,7 @@ TEST_F(UncleanRecoveryTest, GoesOnWithoutAReplicaThatWasOutOfSync) {
     EXPECT_EQ(leader(), 2);
 }
 
-TEST(MostComplete, GoesOnWithoutASilentReplicaButNeverOnOneLogAlone) {
+TEST(MostCompleteTest, GoesOnWithoutASilentReplicaButNeverOnOneLogAlone) {
     LogComparison comparison{.silent = {NodeId(3)},
                              .witnesses = {NodeId(1), NodeId(3)},
                              .last_leader = NodeId(1),

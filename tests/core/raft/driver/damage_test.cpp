@@ -20,7 +20,8 @@ const std::array three_voters{NodeId(1), NodeId(2), NodeId(3)};
 
 class DamagedQuorum : public QuorumLab {
 public:
-    explicit DamagedQuorum(const LabOptions& options) : QuorumLab(options) {
+    explicit DamagedQuorum(const LabOptions& options)
+        : QuorumLab(options), voter_count_(options.voters) {
         world().observe([this](const trace::Event& event) {
             if (trace::decode<trace::kinds::DamageFound>(event)) ++found_counts[event.node];
             if (trace::decode<trace::kinds::DamageRepaired>(event)) ++repaired_counts[event.node];
@@ -62,20 +63,24 @@ public:
         return is_open(node) && !log(node).state().loss && !log(node).state().is_unreadable;
     }
 
-    // Writes a last value, and expects all values on all running nodes.
+    // Writes a last value. Expects that a node has found damage, and that all running nodes are
+    // whole and have all values.
     void expect_everywhere(std::vector<std::string> values) {
         write(values.emplace_back("last"));
         for (const NodeId node : three_voters) {
-            if (!found_counts.contains(node) || !is_up(node)) continue;
+            if (node.value() > voter_count_ || !is_up(node)) continue;
             EXPECT_TRUE(run_until([&] { return is_whole(node); }));
             EXPECT_EQ(received(node).values, values);
             EXPECT_FALSE(received(node).failure) << received(node).failure->text();
         }
-        EXPECT_EQ(received(leader()).values, values);
+        EXPECT_THAT(found_counts, testing::Contains(testing::Pair(testing::_, testing::Gt(0))));
     }
 
     std::map<NodeId, int> found_counts;
     std::map<NodeId, int> repaired_counts;
+
+private:
+    std::int32_t voter_count_;
 };
 
 // The faults are applied in the middle of the file.
@@ -128,8 +133,11 @@ bool elects_without_the_record(const std::string& lost, const LabOptions& option
     lab.write("beta");
     lab.world().crash(leader);
     lab.world().crash(damaged);
-    lost.empty() ? lab.flip_value(damaged, "beta")
-                 : static_cast<void>(lab.world().inject(sim::LoseFile{damaged, lost}));
+    if (lost.empty()) {
+        lab.flip_value(damaged, "beta");
+    } else {
+        lab.world().inject(sim::LoseFile{damaged, lost});
+    }
     lab.world().restart(behind);
     for (int start = 0; start < 2; ++start) {
         lab.world().restart(damaged);

@@ -225,6 +225,7 @@ TEST(DirectorySetTest, NoCheckpointListsAFolderThatWasGivenUp) {
             is_stray ? void(lab.start()) : lab.remove("orders");
             lab.pass();
             has_crashed = lab.lab().has_crashed();
+            ASSERT_TRUE(has_crashed || k > 0) << "no crash has happened";
             lab.crash(std::nullopt);
 
             ASSERT_FALSE(is_listed_without_folder(lab, 0)) << is_stray << " " << k;
@@ -241,6 +242,7 @@ TEST(DirectorySetTest, DeletesATopicOnAFullDisk) {
     lab.remove("orders");
     lab.pass();
 
+    EXPECT_GT(lab.lab().world().faults().back().effects, 0U);
     EXPECT_THAT(lab.folders("data"), testing::Each(testing::EndsWith("-delete")));
     EXPECT_THAT(lab.folders("data2"), testing::Each(testing::EndsWith("-delete")));
     EXPECT_THAT(lab.failed, IsEmpty());
@@ -420,6 +422,7 @@ TEST(NewPartitionsTest, ALostFolderIsNoticedAfterAnyCrash) {
         lab.remove("other");
         lab.pass();
         has_crashed = lab.lab().has_crashed();
+        ASSERT_TRUE(has_crashed || k > 0) << "no crash has happened";
         lab.crash(sim::CrashModel{});
         lab.lose_folder("orders-0");
         lab.lose_folder("orders-1");
@@ -438,6 +441,7 @@ TEST(NewPartitionsTest, ADeletedOneDoesNotCountAsLostAfterAnyCrash) {
         lab.remove("orders");
         lab.pass();
         has_crashed = lab.lab().has_crashed();
+        ASSERT_TRUE(has_crashed || k > 0) << "no crash has happened";
 
         ASSERT_EQ(count_lost_at_start(lab), 0U) << k;
     }

@@ -170,6 +170,7 @@ protected:
         Copy sample(gap);
         const Offset active_base = sample.log().segments().back().base;
         sample.stop(how);
+        ASSERT_THAT(sample.files(), Contains(std::string(seal_file_name)));
         for (const std::string& name : sample.files()) {
             for (std::size_t number = 0;; ++number) {
                 Copy copy(gap);
@@ -475,11 +476,13 @@ TEST(LogDamage, BeforeTheEndOfATruncationDoesNotShortenTheLogSilently) {
 }
 
 TEST(LogDamage, IsNotReportedAfterACrashAtAnyStepOfRetentionWithGaps) {
-    for (std::uint64_t steps = 0; steps < 40; ++steps) {
+    bool has_finished = false;
+    for (std::uint64_t steps = 0; !has_finished; ++steps) {
         Copy copy(4);
         copy.log().advance_log_start(copy.log().segments().back().base);
         copy.log().apply_retention(WallTime::from_milliseconds(t0), copy.end, [](const auto&) {});
-        copy.lab().run_until([left = steps]() mutable { return left-- == 0; });
+        has_finished = !copy.lab().run_until([left = steps]() mutable { return left-- == 0; });
+        ASSERT_TRUE(!has_finished || copy.log().segments().size() == 1) << steps;
         copy.crash(std::nullopt);
 
         copy.must_open({.is_foreign = false});
