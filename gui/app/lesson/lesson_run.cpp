@@ -116,6 +116,19 @@ std::string LessonRun::text_with(const trace::SettingChange& offer) const {
     return changed + "change " + offer.text + "\n";
 }
 
+std::string LessonRun::text_without_solution() const {
+    sim::Scenario scenario = workshop_->scenario();
+    scenario.about.clear();
+    scenario.about_pt.clear();
+    scenario.homework.clear();
+    for (sim::Block& block : scenario.blocks) {
+        std::erase_if(block.steps, [](const sim::Step& step) {
+            return std::holds_alternative<sim::NoteStep>(step);
+        });
+    }
+    return sim::print(scenario);
+}
+
 std::optional<std::size_t> LessonRun::taken_offer() const {
     if (head_.changes.empty()) return std::nullopt;
     const auto found = std::ranges::find(head_.offers, head_.changes.back());

@@ -45,6 +45,9 @@ public:
     // belong to the exercise itself, and stay, as they do for `glasslog sim course grade`.
     std::string text_with(const trace::SettingChange& offer) const;
 
+    // Returns the scenario without its explanation, speaker's notes, homework and comments.
+    std::string text_without_solution() const;
+
     // Returns the index of the offer with which an exercise runs, which is its last change.
     std::optional<std::size_t> taken_offer() const;
 

@@ -10,6 +10,7 @@ namespace {
 
 constexpr Duration turnout_interval = Duration::milliseconds(200);
 constexpr std::string_view twin_folder = "twins/";
+constexpr std::string_view exercise_folder = "exercises/";
 
 std::string without_twin_folder(const std::string& name) {
     return name.starts_with(twin_folder) ? name.substr(twin_folder.size()) : name;
@@ -101,7 +102,34 @@ void LessonScreen::save() {
     const std::optional<std::size_t> offer = run_->taken_offer();
     if (!offer) return navigator_.platform().save_scenario(run_->text(), name);
     stage_.view.selected.reset();
-    save_sheet_.open({name, run_->text(), run_->offer_name(*offer)});
+    const auto sign = [this, name, text = answer_text(*offer)](const std::string& student) {
+        student_ = student;
+        // A browser or a learning platform may rename the file.
+        const std::string signature = student.empty() ? "" : "# " + file_name_for(student) + "\n";
+        navigator_.platform().save_scenario(signature + text, file_name_for(name + " " + student));
+    };
+    save_sheet_.open({.id = "answer",
+                      .field = "student",
+                      .heading = tr_both("Your answer"),
+                      .sentence = run_->offer_name(*offer),
+                      .label = tr_both("Your name"),
+                      .placeholder = tr_both("Your name"),
+                      .typed = student_,
+                      .save = sign});
+}
+
+// An installed exercise needs only its name, but nobody could replay a teacher's own by that. The
+// texts are compared, because an answer that was opened from a file has no name.
+std::string LessonScreen::answer_text(std::size_t offer) const {
+    Platform& platform = navigator_.platform();
+    const std::string change = "change " + run_->head().offers[offer].text + "\n";
+    for (const CourseEntry& entry : platform.course()) {
+        if (!entry.name.starts_with(exercise_folder)) continue;
+        const auto installed = platform.lesson_text(entry.name);
+        if (installed && *installed + change == run_->text())
+            return "from " + entry.name + "\n" + change;
+    }
+    return run_->text_without_solution();
 }
 
 // Some remote controls send the arrows for up and down, which otherwise scroll.

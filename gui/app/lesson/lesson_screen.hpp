@@ -7,7 +7,7 @@
 #include "gui/app/lesson/class_poll.hpp"
 #include "gui/app/lesson/header.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
-#include "gui/app/lesson/save_sheet.hpp"
+#include "gui/app/parts/save_sheet.hpp"
 #include "gui/app/parts/stage_pane.hpp"
 
 #include <map>
@@ -58,6 +58,7 @@ private:
     void leave_for_workshop();
     void toggle_invitation();
     void save();
+    std::string answer_text(std::size_t offer) const;
 
     bool is_choosing_offer() const;
     bool is_solved() const;
@@ -80,6 +81,7 @@ private:
     StagePane stage_;
     ClassPoll poll_;
     SaveSheet save_sheet_;
+    std::string student_;  // It is not stored, because students share computers.
 };
 
 }  // namespace glasslog::gui

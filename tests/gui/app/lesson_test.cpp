@@ -5,11 +5,12 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace glasslog::gui {
 namespace {
 
-using ::testing::EndsWith;
+using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -212,7 +213,7 @@ TEST_F(LessonScreenTest, AnExerciseIsExplainedAndFinishedOnlyOnceItIsSolved) {
         press_and_rest(id);
     EXPECT_THAT(words(), HasSubstr("Only a sync"));
     EXPECT_EQ(platform_.stored["finished"], "restaurant");
-    EXPECT_THAT(platform_.saved, EndsWith("at 2s\nchange orders flush.messages=1\n"));
+    EXPECT_THAT(platform_.saved, ContainsRegex("change +orders flush.messages=1\n"));
 }
 
 TEST_F(LessonScreenTest, TheKeyForTheNextStepStopsAtASolvedExercise) {
@@ -235,8 +236,49 @@ TEST_F(LessonScreenTest, AWrongAnswerIsSavedUnderTheNamesOfItsExerciseAndItsStud
 
     EXPECT_EQ(platform_.saved_name, "restaurant-joão-silva");
     EXPECT_THAT(platform_.saved, testing::StartsWith("# joão-silva\n"));
-    EXPECT_THAT(platform_.saved, EndsWith("change p1 acks=1\n"));
+    EXPECT_THAT(platform_.saved, ContainsRegex("change +p1 acks=1\n"));
     EXPECT_EQ(control("answer/student"), nullptr);
+}
+
+TEST_F(LessonScreenTest, AnAnswerOnlyNamesAnInstalledExerciseAlsoAfterItWasOpenedAgain) {
+    platform_.entries.back().name = "exercises/one-copy";
+    platform_.entries.back().is_staged = true;
+    const std::string answer = "from exercises/one-copy\nchange orders partitions 3\n";
+    app_.open_lesson("exercises/one-copy");
+    ASSERT_TRUE(rest());
+
+    for (const char* id : {"stop/4", "choice/0", "continue", "stop/4", "save", "answer/save"})
+        press_and_rest(id);
+    EXPECT_EQ(std::exchange(platform_.saved, ""), answer);
+
+    app_.open_scenario(*platform_.lesson_text("exercises/one-copy") +
+                       "change orders partitions 3\n");
+    ASSERT_TRUE(rest());
+    key(Key::save);
+    play(frame_time);
+    press("answer/save");
+    EXPECT_EQ(platform_.saved, answer);
+}
+
+TEST_F(LessonScreenTest, AnAnswerToATeachersOwnExerciseReplaysWithoutItsSolution) {
+    open(R"(# Secret: the sync.
+task "Keep it."   about.pt "Secret"
+offer p1 acks=1
+homework "Why?" "Secret"
+at 1ms note "Secret"
+)" + power_failure);
+    for (const char* id : {"stop/3", "choice/0", "continue", "stop/3", "save", "answer/save"})
+        press_and_rest(id);
+    const std::string result = control("sentence")->name;
+    EXPECT_THAT(platform_.saved, Not(ContainsRegex("Secret|Only a sync")));
+
+    app_.open_scenario(platform_.saved);
+    ASSERT_TRUE(rest());
+    press_and_rest("stop/3");
+
+    EXPECT_THAT(result, HasSubstr("It still fails"));
+    EXPECT_EQ(control("sentence")->name, result);
+    EXPECT_EQ(control("title")->name, "A power failure");
 }
 
 TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
@@ -249,7 +291,8 @@ TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
     press("answer/save");
 
     EXPECT_THAT(platform_.saved,
-                EndsWith("at 2s\nchange p1 size 5\nchange orders flush.messages=1\n"));
+                ContainsRegex("change +p1 size 5\nchange +orders flush.messages=1\n"));
+    EXPECT_THAT(platform_.saved, Not(ContainsRegex("change +p1 acks=1")));
 }
 
 TEST_F(LessonScreenTest, AnOfferSaysWhatItsSettingMeans) {
