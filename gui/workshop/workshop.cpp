@@ -65,6 +65,7 @@ struct Workshop::Parts {
     workshop::History history;
     std::unique_ptr<workshop::Playback> playback;
     std::optional<LastPicture> last_picture;  // present while the run catches up
+    std::optional<std::string> title;         // in place of that of the script
     Instant wanted_time;
     Layer layer;
     Speed speed = Speed::normal;
@@ -315,7 +316,18 @@ int Workshop::min_in_sync_replicas(const std::string& topic) const {
 // --- the scenario
 
 std::string Workshop::text() const {
-    return parts_->history.script().text(edge());
+    const std::string written = parts_->history.script().text(edge());
+    return parts_->title ? workshop::with_title(written, *parts_->title) : written;
+}
+
+Bilingual Workshop::title() const {
+    if (parts_->title) return {*parts_->title, *parts_->title};
+    return {scenario().title, scenario().title_pt};
+}
+
+void Workshop::set_title(const std::string& title) {
+    parts_->title = title;
+    ++parts_->revision;
 }
 
 const sim::Scenario& Workshop::scenario() const {
@@ -329,6 +341,7 @@ std::uint64_t Workshop::revision() const {
 Expected<void, InputError> Workshop::replace(const std::string& scenario) {
     workshop::Script script = TRY(workshop::Script::read(scenario, consent()));
     const Instant time = script.last_move_time();
+    parts_->title.reset();
     parts_->revise(parts_->history.rewrite({std::move(script), time, time}, now()));
     play(true);
     return {};

@@ -110,6 +110,10 @@ public:
     // Returns the parsed scenario, without the gestures.
     const sim::Scenario& scenario() const;
 
+    // The run does not depend on the title, so it goes on. A new one lasts until replace().
+    Bilingual title() const;
+    void set_title(const std::string& title);
+
     // Changes whenever text() gets or loses a line.
     std::uint64_t revision() const;
 

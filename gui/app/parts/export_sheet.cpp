@@ -110,11 +110,10 @@ Expected<ExportOrder, Phrase> ExportSheet::order() const {
     const Appearance& appearance = navigator_.appearance();
     const Translator tr(appearance.language);
     const Workshop& shown = *screen_->exportable_run();
-    ExportOrder wanted{
-        .format = format_,
-        .name = file_name_for(tr(Bilingual{shown.scenario().title, shown.scenario().title_pt})),
-        .language = appearance.language,
-        .theme = appearance.theme};
+    ExportOrder wanted{.format = format_,
+                       .name = file_name_for(tr(shown.title())),
+                       .language = appearance.language,
+                       .theme = appearance.theme};
     if (!offered_lessons().empty() && ticked_ != std::set{*lesson_})
         return with_ticked_lessons(std::move(wanted));
     ExportedRun& run =

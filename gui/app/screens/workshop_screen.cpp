@@ -1,12 +1,14 @@
 #include "gui/app/screens/workshop_screen.hpp"
 
 #include "core/base/check.hpp"
+#include "gui/app/parts/plain_text.hpp"
 #include "gui/app/parts/sheet.hpp"
 #include "gui/app/parts/timeline.hpp"
 #include "gui/app/parts/top_bar.hpp"
 #include "gui/app/screens/outage.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
+#include "gui/workshop/text/rewrites.hpp"
 
 #include <algorithm>
 
@@ -40,7 +42,8 @@ WorkshopScreen::WorkshopScreen(Navigator& navigator)
     : navigator_(navigator),
       stage_(navigator, Tools::workshop, [this](const Part& part) { open_settings(part); }),
       settings_(stage_),
-      editor_([this](const std::string& scenario) { run_text(scenario); }) {}
+      editor_([this](const std::string& scenario) { run_text(scenario); }),
+      save_sheet_(navigator) {}
 
 void WorkshopScreen::prepare() {
     if (workshop_) return;
@@ -107,6 +110,7 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
         workshop_.get(),
         std::max(workshop_->first_layer(), has_replicas ? Layer::replicas : Layer::records));
     settings_.close();
+    save_sheet_.close();
     editor_.discard();
     moments_.clear();
 }
@@ -160,6 +164,7 @@ Progress WorkshopScreen::advance(Duration elapsed) {
 void WorkshopScreen::open_settings(const Part& part) {
     navigator_.close_sheet();
     stage_.view.selected.reset();
+    save_sheet_.close();
     editor_.close();
     settings_.open(part);
     navigator_.move_focus(sheet_close_id);
@@ -167,7 +172,8 @@ void WorkshopScreen::open_settings(const Part& part) {
 
 void WorkshopScreen::toggle_editor() {
     navigator_.close_sheet();
-    if (editor_.is_open() && !stage_.view.selected) return editor_.close();
+    const bool was_saving = save_sheet_.close();
+    if (editor_.is_open() && !stage_.view.selected && !was_saving) return editor_.close();
     stage_.view.selected.reset();
     settings_.close();
     editor_.open();
@@ -179,8 +185,28 @@ void WorkshopScreen::run_text(const std::string& scenario) {
     editor_.discard();
 }
 
-void WorkshopScreen::save() {
-    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()), "workshop");
+void WorkshopScreen::ask_for_title() {
+    stage_.view.selected.reset();
+    save_sheet_.open(
+        {.id = "saving",
+         .field = "title",
+         .heading = tr_both("Save as a scenario"),
+         .sentence = tr_both("Give it a title, for your page, your slides and your hand-outs."),
+         .label = tr_both("Title"),
+         .placeholder = workshop_->title(),
+         .typed = {},
+         .save = [this](const std::string& typed) { save(typed); }});
+}
+
+// An empty field keeps the present title, with its translation.
+void WorkshopScreen::save(const std::string& typed_title) {
+    if (const std::string title = workshop::title_from(typed_title); !title.empty()) {
+        workshop_->set_title(title);
+        if (editor_.draft()) editor_.edit(workshop::with_title(*editor_.draft(), title));
+    }
+    const Translator tr(navigator_.appearance().language);
+    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()),
+                                        file_name_for(tr(workshop_->title())));
 }
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {
@@ -255,6 +281,7 @@ void WorkshopScreen::add_suggestion(Composer& composer) {
 
 void WorkshopScreen::lay_out_sheet(Composer& composer) {
     if (stage_.view.selected) return stage_.lay_out_why(composer);
+    if (save_sheet_.is_open()) return save_sheet_.lay_out(composer);
     if (settings_.is_open()) return settings_.lay_out(composer, *workshop_);
     if (editor_.is_open()) editor_.lay_out(composer, *workshop_);
 }
@@ -371,14 +398,14 @@ bool WorkshopScreen::key(Key key) {
             if (workshop_->can_redo()) workshop_->redo();
             return true;
         case Key::save:
-            save();
+            ask_for_title();
             return true;
         case Key::escape:
             break;
         default:
             return false;
     }
-    if (stage_.escape()) return true;
+    if (stage_.escape() || save_sheet_.close()) return true;
     const bool has_sheet = settings_.is_open() || editor_.is_open();
     settings_.close();
     editor_.close();
@@ -410,7 +437,7 @@ std::vector<MenuEntry> WorkshopScreen::menu(const Translator& tr) {
                            }});
     entries.push_back(
         {"open", Icon::folder, tr("Open a scenario…"), [&platform] { platform.open_scenario(); }});
-    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { save(); }});
+    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { ask_for_title(); }});
     entries.push_back({"share", Icon::copy, tr("Copy a link to this run"), [this, &platform] {
                            platform.share_scenario(workshop_->text());
                        }});

@@ -3,6 +3,7 @@
 // The workshop: the stage with all its tools, the timeline below it, and sheets for the settings
 // and the scenario.
 
+#include "gui/app/parts/save_sheet.hpp"
 #include "gui/app/screens/commentary.hpp"
 #include "gui/app/screens/editor_sheet.hpp"
 #include "gui/app/screens/settings_sheet.hpp"
@@ -63,13 +64,15 @@ private:
     void open_settings(const Part& part);
     void toggle_editor();
     void run_text(const std::string& scenario);
-    void save();
+    void ask_for_title();
+    void save(const std::string& typed_title);
 
     Navigator& navigator_;
     std::unique_ptr<Workshop> workshop_;
     StagePane stage_;
     SettingsSheet settings_;
     EditorSheet editor_;
+    SaveSheet save_sheet_;
     Commentary commentary_;
     Bilingual suggestion_;
     std::function<void()> back_to_lesson_;

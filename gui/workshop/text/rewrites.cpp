@@ -118,7 +118,36 @@ bool is_part_of_block(const SplitLine& line) {
            keyword == "when" || keyword == "try" || keyword == "try.pt";
 }
 
+// The statements of the header may share a line, and each is a word with one value.
+std::string without_titles(const SplitLine& line) {
+    std::string out;
+    std::size_t copied = 0;
+    for (std::size_t i = 0; i + 1 < line.pieces.size(); i += 2) {
+        const bool is_title = line.word(i) == "scenario" || line.word(i) == "scenario.pt";
+        if (!is_title || line.pieces[i + 1].kind != Piece::Kind::quoted) continue;
+        out += line.text.substr(copied, line.pieces[i].begin - copied);
+        copied = i + 2 < line.pieces.size() ? line.pieces[i + 2].begin : line.text.size();
+    }
+    return out.append(line.text.substr(copied));
+}
+
 }  // namespace
+
+std::string title_from(std::string typed) {
+    std::ranges::replace(typed, '"', '\'');
+    std::ranges::replace_if(typed, [](unsigned char c) { return c < ' '; }, ' ');
+    typed.erase(typed.find_last_not_of(' ') + 1);
+    return typed.erase(0, typed.find_first_not_of(' '));
+}
+
+std::string with_title(const std::string& scenario, const std::string& title) {
+    std::string out = fmt::format("scenario \"{}\"\n", title);
+    for (const SplitLine& line : split_lines(scenario)) {
+        const std::string rest = without_titles(line);
+        if (!rest.empty() || line.is_blank()) out += rest + '\n';
+    }
+    return out;
+}
 
 Expected<Script, InputError> with_quorum(const Script& script, const gestures::SetQuorum& quorum) {
     const auto rewritten = [&](const Script& old) {

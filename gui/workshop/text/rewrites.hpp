@@ -1,7 +1,7 @@
 #pragma once
 
-// Changes of a script that reach into the past, so that its run must be repeated. They keep the
-// user's spacing and comments.
+// Changes of what the user has written, which keep its spacing and comments. The run of a changed
+// script must be repeated.
 
 #include "gui/stage/model/gesture.hpp"
 #include "gui/workshop/text/script.hpp"
@@ -15,5 +15,11 @@ Expected<Script, InputError> with_quorum(const Script& script, const gestures::S
 // the end, the homework, and what makes the scenario a twin or an exercise. A run that stops before
 // its fault would otherwise count as solved.
 Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t block_count);
+
+// Makes a typed text fit between quotation marks. The result is empty if it has only blanks.
+std::string title_from(std::string typed);
+
+// Gives the scenario, which need not be valid, this one title for all languages.
+std::string with_title(const std::string& scenario, const std::string& title);
 
 }  // namespace glasslog::gui::workshop

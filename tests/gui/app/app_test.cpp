@@ -131,8 +131,42 @@ TEST_F(AppTest, ALessonContinuesInTheWorkshop) {
     press("play-with");
     press("switch/pantry");
     key(Key::save);
+    press("saving/save");
 
     EXPECT_THAT(platform_.saved, HasSubstr("crash pantry"));
+}
+
+TEST_F(AppTest, AWorkshopIsSavedUnderTheTitleThatItIsGivenAndKeepsIt) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+
+    key(Key::save);
+    type_into("saving/title", " A \"líder\"\tcai ");
+    key(Key::enter);
+
+    EXPECT_THAT(platform_.saved, testing::StartsWith("scenario \"A 'líder' cai\"\nstage "));
+    EXPECT_EQ(platform_.saved_name, "a-líder-cai");
+    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("A 'líder' cai"));
+
+    press("add-broker");
+    key(Key::save);
+    key(Key::enter);
+
+    EXPECT_THAT(platform_.saved, testing::ContainsRegex("A 'líder' cai.*add broker"));
+    EXPECT_EQ(platform_.saved_name, "a-líder-cai");
+}
+
+TEST_F(AppTest, ATitleReplacesOnlyTheTitlesOfAScenario) {
+    const std::string cluster = "cluster brokers 1\ntopic scenario\nactor scenario \"Plays\"\n";
+    app_.open_workshop("stage records scenario \"Old\" seed 7\nscenario.pt \"Velho\"\n" + cluster);
+    ASSERT_TRUE(rest());
+
+    key(Key::save);
+    type_into("saving/title", "New");
+    key(Key::enter);
+
+    EXPECT_THAT(platform_.saved,
+                testing::StartsWith("scenario \"New\"\nstage records seed 7\n" + cluster));
 }
 
 TEST_F(AppTest, TheKeyboardAloneAddsABroker) {

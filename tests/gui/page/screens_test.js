@@ -77,8 +77,11 @@ asStudent("a cluster is built, and the leader of a key is switched off, in 15 ge
     assert.ok(student.gestureCount <= 15, `${student.gestureCount} gestures`);
 
     await student.choose("save");
-    const saved = await student.downloaded("workshop.scenario");
+    await student.fill("saving/title", "A leader fails");
+    await student.press("saving/save");
+    const saved = await student.downloaded("a-leader-fails.scenario");
     const text = fs.readFileSync(saved, "utf8");
+    assert.match(text, /^scenario "A leader fails"\n/);
     assert.match(text, new RegExp(`add broker b3[^]*grow orders to 3[^]*group [^]*send shop key "bia"[^]*crash ${leader}`));
     const native = JSON.parse(spawnSync(glasslog, ["sim", "run", saved, "--json"]).stdout);
     assert.equal((await simulatorOf(file)).run(text).report.hash, native.hash);
@@ -112,8 +115,9 @@ asStudent("Ctrl+S saves the scenario while the user types", workshop, laptop, as
     await keyboard.down("Control");
     await keyboard.press("s");
     await keyboard.up("Control");
+    await student.press("saving/save");
 
-    assert.match(fs.readFileSync(await student.downloaded("workshop.scenario"), "utf8"), /shop produce orders/);
+    assert.match(fs.readFileSync(await student.downloaded("my-cluster.scenario"), "utf8"), /shop produce orders/);
 });
 
 asStudent("a finger drags a bookmark back", linkTo(reading), uprightPhone, async (student) => {
