@@ -29,6 +29,9 @@ public:
     // stage asks for each of its controls in each frame.
     virtual std::optional<Phrase> refusal_of(const Gesture& gesture) const = 0;
 
+    // Returns what a possible gesture would do beyond what its control shows, if anything.
+    virtual std::optional<Phrase> warning_of(const Gesture& /*gesture*/) const { return {}; }
+
     // After an error, nothing has changed.
     virtual Expected<void, Phrase> apply(const Gesture& gesture) = 0;
 

@@ -206,6 +206,11 @@ std::optional<Phrase> Workshop::refusal_of(const Gesture& gesture) const {
     return workshop::refusal_of(gesture, p.inventory());
 }
 
+std::optional<Phrase> Workshop::warning_of(const Gesture& gesture) const {
+    if (refusal_of(gesture)) return std::nullopt;
+    return workshop::warning_of(gesture, parts_->inventory());
+}
+
 Expected<void, Phrase> Workshop::apply(const Gesture& gesture) {
     if (auto refusal = refusal_of(gesture)) return Unexpected{std::move(*refusal)};
     Parts& p = *parts_;

@@ -48,6 +48,7 @@ public:
     Progress advance(Duration elapsed) override;
     const StageModel& model() const override;
     std::optional<Phrase> refusal_of(const Gesture& gesture) const override;
+    std::optional<Phrase> warning_of(const Gesture& gesture) const override;
     Expected<void, Phrase> apply(const Gesture& gesture) override;
     void set_layer(Layer layer) override;
     Explanation why(const Subject& subject, const Translator& tr) const override;

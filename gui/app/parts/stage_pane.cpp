@@ -102,6 +102,7 @@ StagePane::StagePane(Navigator& navigator,
 
 void StagePane::show(StagedCluster* cluster, Layer layer) {
     cluster_ = cluster;
+    has_warned_ = false;
     view = {.tools = view.tools};
     set_layer(layer);
 }
@@ -113,6 +114,11 @@ void StagePane::set_layer(Layer layer) {
 
 bool StagePane::apply(const Gesture& gesture) {
     if (cluster_ == nullptr) return false;
+    if (const auto warning = cluster_->warning_of(gesture); warning && !has_warned_) {
+        has_warned_ = true;
+        navigator_.notify(*warning);
+        return false;
+    }
     const auto applied = cluster_->apply(gesture);
     if (!applied) navigator_.notify(applied.error());
     const auto* const seek = std::get_if<gestures::Seek>(&gesture);

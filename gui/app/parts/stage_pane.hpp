@@ -26,7 +26,7 @@ public:
 
     void set_layer(Layer layer);
 
-    // Shows the reason if the cluster refuses the gesture, and returns false then.
+    // Shows the reason if the cluster refuses the gesture or warns of it, and returns false then.
     bool apply(const Gesture& gesture);
 
     // Returns the bottom of the stage.
@@ -52,6 +52,7 @@ public:
 private:
     Navigator& navigator_;
     StagedCluster* cluster_ = nullptr;
+    bool has_warned_ = false;  // Only the first gesture with a warning is held back.
     StageActions actions_;
 };
 

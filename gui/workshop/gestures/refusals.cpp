@@ -265,6 +265,16 @@ std::optional<Phrase> refusal_of(const Gesture& gesture, const Inventory& cluste
     return std::visit([&](const auto& one) { return check(one, cluster); }, gesture);
 }
 
+std::optional<Phrase> warning_of(const Gesture& gesture, const Inventory& cluster) {
+    const auto* const rate = std::get_if<gestures::SetRate>(&gesture);
+    if (rate == nullptr || !cluster.is_running(rate->producer)) return std::nullopt;
+    const sim::LoadSpec& load = *sim::find_load(cluster.setup(), rate->producer);
+    if (std::get<sim::ProduceLoad>(load.work).transaction_records == 0) return std::nullopt;
+    return phrase(
+        "Each new rate restarts this producer, which can abort its open transaction. Move the "
+        "slider again to go ahead.");
+}
+
 Phrase run_is_full() {
     return phrase("This run has reached its limit. Go back in time, or begin a new one.");
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-// Why a gesture is not possible, in the words of a beginner.
+// Why a gesture is not possible, or has a side effect, in the words of a beginner.
 
 #include "gui/stage/model/gesture.hpp"
 #include "gui/workshop/gestures/inventory.hpp"
@@ -10,6 +10,9 @@ namespace glasslog::gui::workshop {
 // Returns nothing if the gesture fits the cluster. The parser may still refuse the value of a
 // setting.
 std::optional<Phrase> refusal_of(const Gesture& gesture, const Inventory& cluster);
+
+// The gesture must have no refusal.
+std::optional<Phrase> warning_of(const Gesture& gesture, const Inventory& cluster);
 
 Phrase run_is_full();
 

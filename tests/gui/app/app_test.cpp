@@ -169,6 +169,21 @@ TEST_F(AppTest, ATitleReplacesOnlyTheTitlesOfAScenario) {
                 testing::StartsWith("scenario \"New\"\nstage records seed 7\n" + cluster));
 }
 
+TEST_F(AppTest, TheRateSliderWarnsBeforeItRestartsATransactionalProducer) {
+    app_.open_workshop(
+        "stage records\ncluster brokers 1\ntopic t\nload bank produce t rate 0/s transaction 2\n");
+    ASSERT_TRUE(rest());
+
+    app_.step("rate/bank", 1);
+    play(frame_time);
+    EXPECT_THAT(words(), HasSubstr("restarts this producer"));
+    EXPECT_THAT(platform_.stored["workshop"], Not(HasSubstr("set bank")));
+
+    app_.step("rate/bank", 1);
+    play(frame_time);
+    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("set bank rate=1/s"));
+}
+
 TEST_F(AppTest, TheKeyboardAloneAddsABroker) {
     app_.open_workshop();
     ASSERT_TRUE(rest());
