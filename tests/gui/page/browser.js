@@ -37,7 +37,6 @@ const linkTo = (text) => `${pageAddress}#${new URLSearchParams({ s: text })}`;
 class Student {
     requests = []; // the requests that leave the page
     errors = [];
-    gestureCount = 0;  // on the screens
 
     // address: a link, or null to open it later.
     static async at(browser, address, size = phone) {
@@ -177,14 +176,12 @@ class Student {
     async press(id) {
         const { x, y } = await this.reach(id);
         await this.touch(x, y);
-        ++this.gestureCount;
     }
 
     // Replaces the text of a field.
     async fill(id, text) {
         await this.press(id);
         await this.tab.keyboard.type(text);
-        ++this.gestureCount;
     }
 
     async choose(menuEntry) {

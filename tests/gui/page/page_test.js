@@ -67,7 +67,9 @@ async function playToTheEnd(student, press, name) {
 
 function losingRun() {
     const runs = Array.from({ length: 40 }, (_, i) => crashAt(8000 + 50 * i));
-    return runs.find((text) => spawnSync(glasslog, ["sim", "run", written("x.scenario", text)]).status === 1);
+    const losing = runs.find((text) => spawnSync(glasslog, ["sim", "run", written("x.scenario", text)]).status === 1);
+    assert.ok(losing, "no crash of b3 loses a record");
+    return losing;
 }
 
 async function replaceInEditor(student, old, text) {

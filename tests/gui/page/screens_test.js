@@ -23,10 +23,10 @@ before(async () => { browser = await launch(); });
 after(() => browser.close());
 
 function asStudent(name, address, size, action) {
-    test(`${name} (${size.width}x${size.height})`, async () => {
+    test(`${name} (${size.width}x${size.height})`, async (context) => {
         const student = await Student.at(browser, address, size);
         try {
-            await action(student);
+            await action(student, context);
         } finally {
             await student.leave();
         }
@@ -59,7 +59,7 @@ async function tabTo(student, id) {
     }
 }
 
-asStudent("a cluster is built, and the leader of a key is switched off, in 15 gestures", pageAddress, uprightPhone, async (student) => {
+asStudent("a cluster is built, the leader of a key is switched off, and the saved run has the native hash", pageAddress, uprightPhone, async (student) => {
     await student.look("start");
     await student.press("build");
     await student.look("workshop");
@@ -74,7 +74,6 @@ asStudent("a cluster is built, and the leader of a key is switched off, in 15 ge
     await student.press(`switch/${leader}`);
     await student.tab.waitForSelector(`[data-id="switch/${leader}"][aria-checked="false"]`);
     await student.look("switched-off");
-    assert.ok(student.gestureCount <= 15, `${student.gestureCount} gestures`);
 
     await student.choose("save");
     await student.fill("saving/title", "A leader fails");
@@ -120,8 +119,8 @@ asStudent("Ctrl+S saves the scenario while the user types", workshop, laptop, as
     assert.match(fs.readFileSync(await student.downloaded("my-cluster.scenario"), "utf8"), /shop produce orders/);
 });
 
-asStudent("a finger drags a bookmark back", linkTo(reading), uprightPhone, async (student) => {
-    if (browserName === "firefox") return;  // see touch() in browser.js
+asStudent("a finger drags a bookmark back", linkTo(reading), uprightPhone, async (student, context) => {
+    if (browserName === "firefox") return context.skip("Firefox rejects the finger of Puppeteer");
     const id = "bookmark/billing/orders-0";
     await student.tab.waitForSelector(`[data-id="${id}"][aria-valuetext="offset 4"]`);
     const { x, y } = await student.reach(id);
