@@ -66,6 +66,7 @@ TEST_F(AppTest, TheCourseDoesNotGiveTheAnswerOfAnExerciseAway) {
     platform_.entries.back().about = {"Only more copies help.", ""};
 
     press("part/14");
+    ASSERT_NE(control("lesson/one-copy"), nullptr);
     EXPECT_THAT(words(), Not(HasSubstr("copies help")));
 
     type_into("search", "copies help");

@@ -314,6 +314,7 @@ TEST_F(LessonScreenTest, OnTheWayToAStopTheOldSentenceIsDimAndANewReplicaIsCalm)
 
     press("continue");
     play(frame_time * 4);
+    EXPECT_GT(opacity_in_band("Two wages are paid."), 0);
     EXPECT_LT(opacity_in_band("Two wages are paid."), 0.7);
 
     std::string seen;
@@ -321,8 +322,9 @@ TEST_F(LessonScreenTest, OnTheWayToAStopTheOldSentenceIsDimAndANewReplicaIsCalm)
         seen += words();
         play(frame_time);
     }
-    EXPECT_NE(seen.find("copying"), seen.npos);
-    EXPECT_EQ(seen.find("out of sync"), seen.npos);
+    EXPECT_GT(opacity_in_band("Each has a copy."), 0);
+    EXPECT_THAT(seen, HasSubstr("copying"));
+    EXPECT_THAT(seen, Not(HasSubstr("out of sync")));
 }
 
 TEST_F(LessonScreenTest, TheButtonThatGoesOnKeepsItsPlaceAtTheLastStop) {
@@ -338,6 +340,7 @@ TEST_F(LessonScreenTest, APresentationShowsItsExit) {
     open(power_failure);
 
     press("present");
+    ASSERT_TRUE(platform_.is_full_screen);
     press("present");
 
     EXPECT_FALSE(platform_.is_full_screen);
@@ -348,6 +351,7 @@ TEST_F(LessonScreenTest, TheInvitationClosesASheet) {
     app_.hold_class(std::make_unique<FourPhones>(on_phones_));
     press("sentence/producer");
     press("menu");
+    ASSERT_NE(control("sheet/close"), nullptr);
 
     key(Key::invite);
 

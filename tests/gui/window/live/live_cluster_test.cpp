@@ -95,7 +95,7 @@ TEST_F(LocalClusterTest, ARecordFliesFromItsProducerToAllReplicasAndToItsReaders
 }
 
 TEST_F(LocalClusterTest, EachKcatHasItsOwnCard) {
-    if (QStandardPaths::findExecutable("kcat").isEmpty()) GTEST_SKIP() << "kcat is not installed";
+    ASSERT_FALSE(QStandardPaths::findExecutable("kcat").isEmpty()) << "install kcat";
     start_kcat("-G billing orders -o beginning");
     start_kcat("-G billing orders -o beginning");
     ASSERT_TRUE(has_members(2));
@@ -126,6 +126,9 @@ TEST_F(LocalClusterTest, AGroupThatStartsLateReadsTheOldRecords) {
 TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
     const auto index = std::size_t(partition_of_key(as_bytes("ana"), 3).value());
     const std::string old_leader = leader(index);
+    // In its first five seconds, the stage takes a fenced broker for one that is still starting.
+    const QDeadlineTimer start_up(5'000);
+    ASSERT_TRUE(until([&] { return start_up.hasExpired(); }));
     ASSERT_TRUE(perform(gestures::Send{"you", "ana", "pizza"}));
     ASSERT_TRUE(flies("pizza you>" + old_leader));
 
@@ -136,8 +139,9 @@ TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
     EXPECT_TRUE(flies("salad you>" + leader(index)));
     EXPECT_NE(leader(index), old_leader);
     const std::vector<Moment>& moments = cluster->moments();
-    EXPECT_LT(std::ranges::find(moments, MomentKind::switched_off, &Moment::kind),
-              std::ranges::find(moments, MomentKind::detected, &Moment::kind));
+    const auto detected = std::ranges::find(moments, MomentKind::detected, &Moment::kind);
+    EXPECT_NE(detected, moments.end());
+    EXPECT_LT(std::ranges::find(moments, MomentKind::switched_off, &Moment::kind), detected);
 
     ASSERT_TRUE(perform(gestures::Switch{old_leader, true}));
     EXPECT_TRUE(has_tile(fmt::format("{} orders-{}@1 ana=salad", old_leader, index)));

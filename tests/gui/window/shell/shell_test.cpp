@@ -148,7 +148,7 @@ TEST_F(ShellTest, OnlyIconsAndDisabledControlsHaveToolTips) {
 
     EXPECT_EQ(tip_of("cut"), "");
     EXPECT_THAT(tip_of("play"), HasSubstr(control("play").name));
-    EXPECT_THAT(tip_of("undo"), HasSubstr(control("undo").refusal));
+    EXPECT_THAT(tip_of("undo"), HasSubstr("nothing to undo"));
 }
 
 TEST_F(ShellTest, TheKeyboardAloneReachesTheWorkshop) {
@@ -302,7 +302,7 @@ TEST_F(ShellTest, AScreenReaderPressesAButtonAndHearsWhyAnotherOneIsDisabled) {
 
     const QAccessibleInterface* const all = QAccessible::queryAccessibleInterface(&screens());
     ASSERT_EQ(all->child(0)->role(), QAccessible::Notification);
-    EXPECT_EQ(all->child(0)->text(QAccessible::Name).toStdString(), control("undo").refusal);
+    EXPECT_EQ(all->child(0)->text(QAccessible::Name).toStdString(), "There is nothing to undo.");
 }
 
 TEST_F(ShellTest, NoTimerRunsInAPauseEvenWithACursorInTheEditor) {
@@ -363,6 +363,7 @@ TEST_F(ShellTest, InDebugAnExerciseWithTheNameOfALessonLeadsToTheNextExercise) {
 TEST_F(ShellTest, ALessonAndAnExerciseAreFoundByTheirNumbers) {
     EXPECT_EQ(course_.find("1.4"), course_.find("textbook"));
     EXPECT_EQ(course_.find("14.4"), course_.find("exercises/blackout"));
+    EXPECT_NE(course_.find("1.4"), nullptr);
     EXPECT_NE(course_.find("14.4"), nullptr);
 }
 
@@ -412,6 +413,9 @@ TEST_F(ShellTest, AFromLineIsReplacedByItsLesson) {
 
     EXPECT_EQ(expanded, *shell_.lesson_text("acks") + "end 9s");
     EXPECT_EQ(course_.expanded("from ../acks\n"), "from ../acks\n");
+}
+
+TEST_F(ShellTest, TheWordStageInATitleOrACommentIsNoStageLine) {
     EXPECT_FALSE(has_stage_line("scenario \"stage\"\n# stage records\n"));
     EXPECT_TRUE(has_stage_line(*shell_.lesson_text("restaurant")));
 }

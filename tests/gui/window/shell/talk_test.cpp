@@ -196,7 +196,7 @@ TEST_F(TalkTest, ADeckBeginsWithItsSpeakerAndEndsWithItsTerms) {
     EXPECT_TRUE(files["ppt/slides/slide4.xml"].contains(">A row of records"));
 }
 
-TEST_F(TalkTest, TheSentenceOfAFilmIsDimUntilThePictureAgrees) {
+TEST_F(TalkTest, TheBandOfAFilmChangesOnTheWayToItsStop) {
     ASSERT_EQ(write("a.gif", {.scenario = tea_lesson, .stop = 1}), "a.gif");
 
     QImageReader gif("a.gif");
