@@ -4,12 +4,11 @@
 
 #include "gui/app/app.hpp"
 #include "gui/app/parts/focus.hpp"
+#include "tests/gui/scenario_paths.hpp"
 
 #include <gtest/gtest.h>
 
-#include <fstream>
 #include <map>
-#include <sstream>
 
 namespace glasslog::gui {
 
@@ -23,11 +22,9 @@ public:
 
     Expected<std::string, Phrase> lesson_text(const std::string& name) override {
         if (texts.contains(name)) return texts[name];
-        const std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario");
-        if (!file) return Unexpected{Phrase{"%1 is missing", {name}}};
-        std::ostringstream text;
-        text << file.rdbuf();
-        return text.str();
+        const std::string path = lesson_path(name);
+        if (!std::filesystem::exists(path)) return Unexpected{Phrase{"%1 is missing", {name}}};
+        return text_of_file(path);
     }
 
     void debug_lesson(const std::string& name) override { debugged = name; }

@@ -2,32 +2,14 @@
 // docs/reference/scenario-lessons.md lists the rules, and rules_test.cpp breaks each of them.
 
 #include "tests/gui/course/review.hpp"
+#include "tests/gui/scenario_paths.hpp"
 
 #include <gtest/gtest.h>
 
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 namespace glasslog::gui {
 namespace {
-
-// Returns names such as "acks" and "twins/acks".
-std::set<std::string> course_file_names() {
-    const std::filesystem::path folder = GLASSLOG_SOURCE_DIR "/scenarios/lessons";
-    std::set<std::string> names;
-    for (const auto& file : std::filesystem::recursive_directory_iterator(folder)) {
-        if (file.path().extension() == ".scenario")
-            names.insert(file.path().lexically_relative(folder).replace_extension().string());
-    }
-    return names;
-}
-
-std::string course_file_text(const std::string& name) {
-    std::ostringstream text;
-    text << std::ifstream(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario").rdbuf();
-    return text.str();
-}
 
 // The value is the session and the position in it.
 using CoursePlaces = std::map<std::string, std::pair<int, int>>;
@@ -35,7 +17,7 @@ using CoursePlaces = std::map<std::string, std::pair<int, int>>;
 CoursePlaces read_course_places() {
     CoursePlaces places;
     for (const std::string& name : course_file_names()) {
-        const std::string text = course_file_text(name);
+        const std::string text = text_of_file(lesson_path(name));
         std::istringstream line(text.substr(text.find("\ncourse ") + 1));
         std::string keyword;
         std::pair<int, int> place;
@@ -64,7 +46,7 @@ std::set<std::string> lessons_after(const std::string& name) {
 class CourseTest : public testing::TestWithParam<std::string> {};
 
 TEST_P(CourseTest, ShowsWhatItSays) {
-    const std::string text = course_file_text(GetParam());
+    const std::string text = text_of_file(lesson_path(GetParam()));
 
     const std::string flaws = rules::Review(GetParam(), lessons_after(GetParam())).of(text);
 

@@ -10,8 +10,6 @@
 #include "tests/gui/scenario_paths.hpp"
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 namespace glasslog::gui {
 
@@ -35,9 +33,7 @@ inline Session session_of(Batch batch) {
 
 // Simulates the scenario in a file.
 inline Session simulated_session(const std::string& path) {
-    std::stringstream text;
-    text << std::ifstream(path).rdbuf();
-    const auto scenario = sim::parse_scenario(text.str(), path);
+    const auto scenario = sim::parse_scenario(text_of_file(path), path);
     CHECK(scenario.has_value());
     trace::MemorySink sink;
     sim::run_scenario(*scenario, scenario->seed, {.sink = &sink});

@@ -1,16 +1,9 @@
-// The space-time diagram. If GLASSLOG_PICTURES names a directory, the tests put their pictures
-// there.
-
 #include "gui/scene/space_time/space_time_layout.hpp"
 
-#include "gui/scene/quorum_layout.hpp"
-#include "gui/window/paint/painter.hpp"
 #include "tests/core/trace/sample.hpp"
+#include "tests/gui/describe.hpp"
 #include "tests/gui/space_time/sessions.hpp"
 
-#include <QGuiApplication>
-#include <QImage>
-#include <QPainter>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -24,21 +17,6 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 constexpr Size pane{544, 580};  // as in a window of 1366x768
-
-Instant at_ms(std::int64_t ms) {
-    return Instant() + Duration::milliseconds(ms);
-}
-
-void save(const Scene& scene, const QString& name) {
-    const QString directory = qEnvironmentVariable("GLASSLOG_PICTURES");
-    if (directory.isEmpty()) return;
-    for (const Theme theme : {Theme::light, Theme::dark}) {
-        QImage image(int(scene.size().width), int(scene.size().height), QImage::Format_RGB32);
-        QPainter painter(&image);
-        paint(painter, scene, theme);
-        image.save(directory + "/" + name + (theme == Theme::dark ? "-dark.png" : ".png"));
-    }
-}
 
 // Also checks that all texts are inside the picture, and that none covers another.
 Scene diagram_of(const Session& session, Size size = pane) {
@@ -159,10 +137,9 @@ TEST(SpaceTimeTest, HidingTheRoutineKeepsTheFetchesThatBringRecords) {
     const Causes causes = causes_of(session.run(), read->id);
     const Traffic& traffic = session.run().traffic();
     EXPECT_FALSE(traffic.find(session.run().events()[causes.messages.back()])->is_routine);
-    save(all, "routine");
     session.go_to(read->id);
     session.press(diagram_button::causes);
-    save(diagram_of(session), "record");
+    EXPECT_TRUE(diagram_of(session).box_of(session.selected));
 }
 
 TEST(SpaceTimeTest, APausedDiagramGivesTheMessagesOfABurstRoom) {
@@ -191,7 +168,6 @@ TEST(SpaceTimeTest, AFailureOpensWithItsStoryInOrder) {
         const Box disc = drawable_of(scene, event_id("event", session.run().events()[step].id)).box;
         EXPECT_GE(disc.y, std::exchange(y, disc.y));
     }
-    save(scene, "failure");
 }
 
 TEST(SpaceTimeTest, TheStoriesOfOtherFailuresCanBeReadInAnyPane) {
@@ -202,7 +178,6 @@ TEST(SpaceTimeTest, TheStoriesOfOtherFailuresCanBeReadInAnyPane) {
         for (const Size size : {pane, Size{340, 400}, Size{1366, 580}}) {
             const Scene scene = diagram_of(session, size);
             EXPECT_TRUE(scene.box_of(session.selected)) << name;
-            save(scene, shown(fmt::format("{}-{}", name, size.width)));
         }
     }
 }
@@ -215,8 +190,6 @@ TEST(SpaceTimeTest, AnElectionFillsTheDiagramWithItsVotes) {
     const Scene scene = diagram_of(session);
     for (const char* text : {"timer fires", "pre-vote?", "✓ vote", "elected, epoch 2"})
         EXPECT_THAT(scene.words(), HasSubstr(text));
-    save(scene, "election");
-    save(layout_quorum(session.view({505, 292})), "election-quorum");
 
     // Two voters ask for pre-votes at once, so the labels of all the answers need more room.
     session.zoom_diagram(0.5, 1.0 / 3);
@@ -234,9 +207,6 @@ TEST(SpaceTimeTest, ANodeThatIsCutOffStandsBesideAWall) {
 
     const Scene scene = diagram_of(session);
     EXPECT_THAT(scene.ids(), ::testing::Contains(::testing::StartsWith("link:")));
-    save(scene, "cut");
-    session.seek(at_ms(3'300));
-    save(layout_quorum(session.view({505, 292})), "cut-quorum");
 }
 
 TEST(SpaceTimeTest, ALessonDoesNotShowItsFuture) {
@@ -247,7 +217,6 @@ TEST(SpaceTimeTest, ALessonDoesNotShowItsFuture) {
         session->seek(session->run().stops().at(1).time);
 
     EXPECT_THAT(diagram_of(seen).words(), HasSubstr("goes down"));
-    save(diagram_of(seen), "stop");
     EXPECT_THAT(diagram_of(fresh).words(), Not(HasSubstr("goes down")));
 }
 
@@ -278,10 +247,3 @@ TEST(TimeWindowTest, ZoomingKeepsTheInstantUnderThePointer) {
 
 }  // namespace
 }  // namespace glasslog::gui
-
-int main(int argc, char** argv) {
-    if (!qEnvironmentVariableIsSet("QT_QPA_PLATFORM")) qputenv("QT_QPA_PLATFORM", "offscreen");
-    const QGuiApplication application(argc, argv);
-    ::testing::InitGoogleTest(&argc, argv);
-    return RUN_ALL_TESTS();
-}

@@ -6,8 +6,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 namespace glasslog::gui {
 namespace {
@@ -15,12 +13,6 @@ namespace {
 constexpr int bench_frames_max = 5 * 60 * 25;
 
 }  // namespace
-
-std::string lesson_text(const std::string& name) {
-    std::ostringstream text;
-    text << std::ifstream(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario").rdbuf();
-    return text.str();
-}
 
 Bench::Bench(const std::string& scenario) {
     auto opened = Workshop::open(scenario);

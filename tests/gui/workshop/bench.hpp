@@ -11,9 +11,6 @@ namespace glasslog::gui {
 
 inline constexpr Duration bench_frame = Duration::milliseconds(40);
 
-// Returns the text of a file in scenarios/lessons.
-std::string lesson_text(const std::string& name);
-
 class Bench {
 public:
     // Opens the scenario, and lets it catch up.

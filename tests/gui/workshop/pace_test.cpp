@@ -1,10 +1,9 @@
 #include "gui/workshop/limits.hpp"
 #include "gui/workshop/text/rewrites.hpp"
+#include "tests/gui/scenario_paths.hpp"
 #include "tests/gui/workshop/bench.hpp"
 
 #include <gmock/gmock.h>
-
-#include <filesystem>
 
 namespace glasslog::gui {
 namespace {
@@ -77,10 +76,11 @@ TEST(WorkshopPace, ARunThatFillsItsDisksStopsAndSaysSo) {
 }
 
 TEST(WorkshopPace, AViolatedPropertyIsAProblem) {
-    Bench bench(lesson_text("twins/poison-record"));
+    Bench bench(text_of_file(lesson_path("twins/poison-record")));
     bench->pass_stops();
 
-    EXPECT_TRUE(bench.play_until([&] { return bench->problem().has_value(); }));
+    ASSERT_TRUE(bench.play_until([&] { return bench->problem().has_value(); }));
+    EXPECT_THAT(bench->problem()->text(), HasSubstr("more often than the limit"));
 }
 
 TEST(WorkshopLesson, WaitsAtEachStopAndSkipsTheTimeBetween) {
@@ -128,13 +128,9 @@ TEST(WorkshopLesson, LeavingItDropsTheStepsThatHaveNotRunAndKeepsTheHash) {
 }
 
 TEST(WorkshopLesson, EveryFileOfTheCourseCanBeLeftAfterEachBlock) {
-    for (const auto& file :
-         std::filesystem::recursive_directory_iterator(GLASSLOG_SOURCE_DIR "/scenarios/lessons")) {
-        if (!file.is_regular_file()) continue;
-        const std::filesystem::path name =
-            file.path().lexically_relative(GLASSLOG_SOURCE_DIR "/scenarios/lessons");
-        SCOPED_TRACE(name.string());
-        const auto whole = workshop::Script::read(lesson_text(name.parent_path() / name.stem()));
+    for (const std::string& name : course_file_names()) {
+        SCOPED_TRACE(name);
+        const auto whole = workshop::Script::read(text_of_file(lesson_path(name)));
         ASSERT_TRUE(whole);
 
         for (std::size_t count = 0; count <= whole->scenario().blocks.size(); ++count) {
@@ -162,12 +158,10 @@ TEST(WorkshopLesson, GoesOnPastItsEnd) {
 
 TEST(WorkshopLesson, EveryLessonOpensAndTakesAGesture) {
     int opened_count = 0;
-    for (const auto& file :
-         std::filesystem::directory_iterator(GLASSLOG_SOURCE_DIR "/scenarios/lessons")) {
-        if (!file.is_regular_file()) continue;
-        SCOPED_TRACE(file.path().string());
-        const std::string text = lesson_text(file.path().stem().string());
-        Bench bench(text);
+    for (const std::string& name : course_file_names()) {
+        if (name.starts_with("twins/") || name.starts_with("exercises/")) continue;
+        SCOPED_TRACE(name);
+        Bench bench(text_of_file(lesson_path(name)));
 
         bench->go_to_stop(0);
         EXPECT_TRUE(bench.settle()->is_at_stop());

@@ -4,9 +4,8 @@
 
 #include "core/base/check.hpp"
 #include "gui/workshop/workshop.hpp"
+#include "tests/gui/scenario_paths.hpp"
 
-#include <fstream>
-#include <iterator>
 #include <memory>
 #include <string>
 #include <vector>
@@ -24,8 +23,7 @@ public:
 
     // `name` is a path below scenarios/lessons, such as "twins/acks".
     static DetailsLab of_lesson(const std::string& name) {
-        std::ifstream file(GLASSLOG_SOURCE_DIR "/scenarios/lessons/" + name + ".scenario");
-        return DetailsLab(std::string(std::istreambuf_iterator<char>(file), {}));
+        return DetailsLab(text_of_file(lesson_path(name)));
     }
 
     // Stops count from 1, as in the window.
@@ -49,7 +47,7 @@ public:
 
     const StageModel& model() const { return workshop_->model(); }
 
-    // Returns no_node if the node is not on the stage.
+    // The node must be on the stage, or else a test of an empty annotation could not fail.
     NodeId id_of(const std::string& name) const {
         NodeId id = no_node;
         const auto search = [&](const auto& cards) {
@@ -62,6 +60,7 @@ public:
         search(model().voters);
         for (const StageGroup& group : model().groups)
             search(group.consumers);
+        CHECK(id != no_node, "{} is not on the stage", name);
         return id;
     }
 

@@ -3,12 +3,11 @@
 #include "core/base/check.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/gui/scenario_paths.hpp"
 #include "tests/gui/stage/pace/viewer.hpp"
 
 #include <gmock/gmock.h>
 
-#include <fstream>
-#include <iterator>
 #include <set>
 
 namespace glasslog::gui {
@@ -228,8 +227,7 @@ TEST(SimulatedPace, LosesWhatALeaderHasConfirmedAloneBehindACut) {
 }
 
 TEST(SimulatedPace, FindsTheLostRecordsAmongThreeProducers) {
-    std::ifstream file(GLASSLOG_SOURCE_DIR "/tests/gui/stories/acks.scenario");
-    Simulation s(std::string(std::istreambuf_iterator<char>(file), {}));
+    Simulation s(text_of_file(story_path("acks")));
 
     s.until([&] {
         s.director.go_on();
