@@ -126,9 +126,6 @@ TEST_F(LocalClusterTest, AGroupThatStartsLateReadsTheOldRecords) {
 TEST_F(LocalClusterTest, SendingGoesOnAfterTheLeaderIsSwitchedOff) {
     const auto index = std::size_t(partition_of_key(as_bytes("ana"), 3).value());
     const std::string old_leader = leader(index);
-    // In its first five seconds, the stage takes a fenced broker for one that is still starting.
-    const QDeadlineTimer start_up(5'000);
-    ASSERT_TRUE(until([&] { return start_up.hasExpired(); }));
     ASSERT_TRUE(perform(gestures::Send{"you", "ana", "pizza"}));
     ASSERT_TRUE(flies("pizza you>" + old_leader));
 
