@@ -6,6 +6,7 @@
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/quorum_memory.hpp"
 #include "core/raft/snapshot_file.hpp"
@@ -79,7 +80,7 @@ private:
         const std::size_t at = out_.size();
         out_.insert(out_.end(), bytes.begin(), bytes.end());
         store_be(out_.data() + at, base.value());
-        store_be(out_.data() + at + protocol::batch_length_end, epoch.value());
+        store_be(out_.data() + at + protocol::batch_leader_epoch_at, epoch.value());
         epoch_ = epoch;
         const auto batch = protocol::BatchView::read(bytes);
         if (!batch || !batch->is_transactional()) return;
@@ -134,13 +135,15 @@ private:
                 next = one.start > from ? std::min(next, one.start) : next;
             // The timestamps and the fields of the producer are -1.
             std::vector<std::uint8_t> batch(protocol::batch_header_size, 0xff);
-            store_be<std::int32_t>(&batch[8],
+            store_be<std::int32_t>(&batch[protocol::batch_length_at],
                                    protocol::batch_header_size - protocol::batch_length_end);
-            batch[16] = protocol::batch_magic;
-            store_be<std::int16_t>(&batch[21], 0);
-            store_be(&batch[23], static_cast<std::int32_t>(next.value() - from.value() - 1));
-            store_be<std::int32_t>(&batch[57], 0);
-            store_be(&batch[17], crc32c(ByteView(batch).subspan(protocol::batch_crc_begin)));
+            batch[protocol::batch_magic_at] = protocol::batch_magic;
+            store_be<std::int16_t>(&batch[protocol::batch_attributes_at], 0);
+            store_be(&batch[protocol::batch_last_offset_delta_at],
+                     static_cast<std::int32_t>(next.value() - from.value() - 1));
+            store_be<std::int32_t>(&batch[protocol::batch_record_count_at], 0);
+            store_be(&batch[protocol::batch_crc_at],
+                     crc32c(ByteView(batch).subspan(protocol::batch_crc_begin)));
             add(batch, from, epoch_at(from));
             from = next;
         }

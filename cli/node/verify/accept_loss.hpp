@@ -18,7 +18,7 @@ namespace glasslog::cli {
 
 struct CopiedBatch {
     Offset end;
-    std::string source;  // "node 2", or a folder
+    std::string source;  // the folder
     Bytes bytes;
 };
 
