@@ -14,17 +14,27 @@ bool is_of_log(const LogFolder& log, Offset base, LeaderEpoch epoch) {
     return log.seal && log.seal->seal.epochs.epoch_at(base) == epoch;
 }
 
+Expected<void, IoError> check_copy(const LogFolder& copy, const LogFolder& own) {
+    const auto refuse = [](const LogFolder& log, const char* why) {
+        return Unexpected{IoError{.subject = log.path, .detail = why}};
+    };
+    if (!own.seal)
+        return refuse(own, "it has no intact seal to check copies with; start and stop its node");
+    if (!copy.seal || copy.seal->seal.topic_id != own.seal->seal.topic_id ||
+        std::filesystem::path(copy.path).filename() != std::filesystem::path(own.path).filename())
+        return refuse(copy, "its name and its seal must be those of this partition");
+    // The records can be in a file that does not have the name of a segment yet.
+    if (copy.is_changing())
+        return refuse(copy, "its node was replacing segments; copy it again, into an empty folder");
+    return {};
+}
+
 }  // namespace
 
 Expected<CopiedBatches, IoError> salvage_from_folder(const std::string& path,
                                                      const LossPlan& plan) {
     const LogFolder other = TRY(read_log_folder(path, {}));
-    if (!other.seal || !plan.log.seal ||
-        other.seal->seal.topic_id != plan.log.seal->seal.topic_id ||
-        std::filesystem::path(path).filename() != std::filesystem::path(plan.log.path).filename())
-        return Unexpected{
-            IoError{.subject = path,
-                    .detail = "its name and its seal must be those of this partition"}};
+    TRY(check_copy(other, plan.log));
     CopiedBatches found;
     for (const PlannedSegment& segment : other.segments) {
         const bool is_needed = std::ranges::any_of(plan.lost, [&](const VerifyFinding& lost) {

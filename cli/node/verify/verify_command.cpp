@@ -18,6 +18,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <unistd.h>
 
@@ -129,6 +130,9 @@ void explain_loss(const LossPlan& plan, std::FILE* out) {
                    "All changes of the metadata from offset {} on are undone. Topics that were "
                    "created since\nthen vanish, and their folders are renamed to NAME-stray.\n",
                    *plan.cut);
+    // A copy can have a value whose tombstone this replica has removed already.
+    if (!plan.copies.empty() && std::ranges::any_of(plan.log.segments, &PlannedSegment::has_gaps))
+        fmt::print(out, "Replicas compact at different times, so deleted keys can come back.\n");
     if (!plan.doubtful_producers.empty()) {
         fmt::print(out,
                    "The end of a transaction of producer {} may be among the lost records. It then "
@@ -153,8 +157,24 @@ ExitCode fail_verify(const std::string& text) {
     return ExitCode::failed;
 }
 
+// A folder that is named twice would pass for a replica that has not been searched.
+Expected<void, IoError> check_distinct(const std::vector<std::string>& folders) {
+    for (auto one = folders.begin(); one != folders.end(); ++one) {
+        const auto same = std::find_if(folders.begin(), one, [&](const std::string& earlier) {
+            std::error_code error;
+            return std::filesystem::equivalent(earlier, *one, error);
+        });
+        if (same == one) continue;
+        const std::string why =
+            fmt::format("this and {} are the same folder; name each replica once", *same);
+        return Unexpected{IoError{.subject = *one, .detail = why}};
+    }
+    return {};
+}
+
 // The first folder is the damaged one, and the others are copies from other replicas.
 Expected<LossPlan, IoError> plan_with_copies(const std::vector<std::string>& folders) {
+    TRY(check_distinct(folders));
     const std::string own = os::absolute_path(folders.front());
     LossPlan plan = TRY(plan_loss(own));
     for (std::size_t i = 1; i < folders.size() && !plan.log.is_metadata_log(); ++i) {

@@ -223,6 +223,61 @@ def test_a_copy_without_the_damaged_segment_is_refused(stopped, glasslog, tmp_pa
     assert f"{FIRST}.log: it is missing" in accept_loss(glasslog, stopped, copy, code=1).stderr
 
 
+def test_a_copy_that_was_made_during_a_compaction_is_refused(stopped, glasslog, tmp_path):
+    copy = shutil.copytree(stopped.data / "orders-0", tmp_path / "orders-0")
+    (copy / f"{FIRST}.log").rename(copy / f"{FIRST}.log.swap")
+    flip(stopped.data / f"orders-0/{FIRST}.log", 100)
+
+    assert "copy it again" in accept_loss(glasslog, stopped, copy, code=1).stderr
+
+
+def test_no_folder_counts_as_two_replicas(stopped, glasslog, tmp_path):
+    folder = stopped.data / "orders-0"
+    flip(folder / f"{FIRST}.log", 100)
+    copy = shutil.copytree(folder, tmp_path / "orders-0")
+    (tmp_path / "link").symlink_to(stopped.data)
+
+    for copies in ([tmp_path / "link/orders-0"], [copy, copy]):
+        assert "are the same folder" in accept_loss(glasslog, stopped, *copies, code=1).stderr
+
+
+def test_a_log_without_a_seal_takes_copies_after_its_node_has_run(stopped, glasslog, tmp_path):
+    folder = stopped.data / "orders-0"
+    copy = shutil.copytree(folder, tmp_path / "orders-0")
+    flip(folder / f"{FIRST}.log", 100)
+    (folder / "seal.deleted").unlink()
+
+    refusal = accept_loss(glasslog, stopped, copy, code=1).stderr
+    stopped.start().logged("is damaged")
+    done = accept_loss(glasslog, stopped.stop(), copy)
+
+    assert (ranges(done, "lost"), ranges(done, "kept")) == ([], [(0, 0)])
+    assert f"{folder}: " in refusal and "start and stop" in refusal
+
+
+def test_the_operator_is_told_that_a_copy_can_bring_back_a_deleted_key(cluster, glasslog, tmp_path):
+    node = cluster(config={"log.cleaner.backoff.ms": 50})
+    node.run("topic", "create", "orders", "--config", "segment.ms=1", "--config", "delete.retention.ms=0",
+             "--config", "min.cleanable.dirty.ratio=0")
+    producer = Producer({"bootstrap.servers": node.address, "log_level": 0})
+    for key, value in (("a", "00"), ("gone", "01"), ("kept", "02"), ("b", "03"), ("gone", None), ("last", "04")):
+        producer.produce("orders", value, key)
+        producer.flush(60)
+    folder = node.stop().data / "orders-0"
+    copy = shutil.copytree(folder, tmp_path / "orders-0")
+    node.start().run("config", "set", "--topic", "orders", "cleanup.policy=compact")
+    eventually(lambda: node.run("produce", "orders", "--key-separator", ":", input="last:04\n")
+               and not any(b"gone" in path.read_bytes() for path in folder.glob("*.log")), "the key stays")
+    node.stop()
+    segment = next(path for path in folder.glob("*.log") if b"kept" in path.read_bytes())
+    flip(segment, segment.read_bytes().index(b"kept"))
+
+    done = accept_loss(glasslog, node, copy)
+
+    assert numbers(node.start())[:3] == [0, 1, 2]
+    assert "deleted keys can come back" in done.stderr
+
+
 def test_a_copy_of_another_folder_supplies_the_records_behind_its_own_damage(stopped, glasslog, tmp_path):
     folder = stopped.data / "orders-0"
     copy = shutil.copytree(folder, tmp_path / "orders-0")
