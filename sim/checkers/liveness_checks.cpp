@@ -191,8 +191,10 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
              "a majority of the voters is linked, but has no active controller"}};
 }
 
-// The ensemble decides which brokers are alive, but the controller commands them. Nothing repairs a
-// broker that reaches only one of the two, or that the controller cannot connect to (KIP-500).
+// The ensemble decides which brokers are alive, but the controller commands them. A broker that
+// reaches the ensemble, but not the controller, stays alive and gets no metadata, as KIP-500 says
+// of Kafka. The opposite case is not judged, because partition_available() takes a link to the
+// controller for a session.
 std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls_with_ensemble() {
     const std::optional<NodeId> leader = cluster_.ensemble().leader();
     if (!leader || zookeeper_->has_load_written_metadata()) return {};
@@ -293,12 +295,12 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(
     return found;
 }
 
-// In ZooKeeper mode, a broker stays in the ISR of a partition without a leader even if it may have
-// lost records. The controller then waits for the other replicas, to compare their logs.
+// In ZooKeeper mode, the last member stays in the ISR even if it may have lost records. Unlike
+// Kafka's, the controller then waits for the other replicas, to compare their logs (Plan::settle).
 bool LivenessChecks::may_await_replica(NodeId controller,
                                        const metadata::PartitionState& state) const {
     const auto is_absent = [&](NodeId node) { return !topology_.are_linked(controller, node); };
-    return scenario_.is_zookeeper_mode && state.leader == no_node &&
+    return scenario_.is_zookeeper_mode && state.leader == no_node && state.isr.size() == 1 &&
            std::ranges::any_of(state.replicas, is_absent);
 }
 

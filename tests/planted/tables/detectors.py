@@ -57,6 +57,12 @@ MUTANTS = {
         "now - *follower.caught_up_at <= state.config.replica_lag_max;",
         "now >= *follower.caught_up_at;",
         "links.scenario", "partitions-available"),
+    "a controller in ZooKeeper mode elects nobody while a replica is gone": (
+        "core/zookeeper_mode/plan.cpp",
+        "    if (state.leader != no_node && !may_complete) return;\n",
+        "    if (state.leader != no_node && !may_complete) return;\n"
+        "    for (const NodeId id : state.replicas) if (!image_.find_broker(id)) return;\n",
+        "gone-leader.scenario", "partitions-available"),
     "a new controller begins at the last producer id of the stored block": (
         "core/zookeeper_mode/znodes.cpp",
         "return ProducerId(*last + 1);",
