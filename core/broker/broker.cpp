@@ -19,6 +19,7 @@
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/replication/directories/directory_set.hpp"
+#include "core/replication/directories/lost_folders.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
 #include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
@@ -476,10 +477,27 @@ private:
     void open_logs() {
         if (is_stopping_) return;
         start_watch_.enter(StartStep::logs);
+        if (rules_.storage.integrity != storage::IntegrityRule::checks)
+            return open_logs_in(opened_);
+        replication::LostFolders lost = replication::find_lost_folders(opened_,
+                                                                       directories_,
+                                                                       *image(),
+                                                                       config_.node_id,
+                                                                       config_.is_metadata_apart);
+        if (!lost.sealing) return open_logs_in(lost.opened);
+        runner_.run(std::move(lost.sealing),
+                    [this, opened = lost.opened](const Expected<void, IoError>& sealed) {
+                        ignore(sealed, "recovery writes the seal, too, or its replica fails");
+                        open_logs_in(opened);
+                    });
+    }
+
+    void open_logs_in(const std::shared_ptr<const storage::OpenedDirectory>& opened) {
+        if (is_stopping_) return;
         opening_left_ = table_.reactors.size();
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             reactor0().tell(ReactorId(static_cast<std::int32_t>(i)),
-                            [this, image = image(), opened = opened_](Reactor& there) {
+                            [this, image = image(), opened](Reactor& there) {
                                 open_logs_on(there, image, opened);
                             });
         }
@@ -661,6 +679,7 @@ private:
     runtime::Runtime control_;  // reactor 0's runtime, for the metadata log and the controllers
     ReactorTable table_;
     storage::LogDirectories directories_;
+    storage::JobRunner runner_{runtimes_.front().executor, runtimes_.front().disk};
     std::optional<replication::DirectorySet> places_;         // set when the directories are open
     std::shared_ptr<const storage::OpenedDirectory> opened_;  // read by all reactors, never changed
     std::optional<zookeeper::kafka::Coordination> zookeeper_;  // instead of service_ and registrar_

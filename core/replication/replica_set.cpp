@@ -1,6 +1,7 @@
 #include "core/replication/replica_set.hpp"
 
 #include "core/metadata/image/directories.hpp"
+#include "core/replication/directories/lost_folders.hpp"
 #include "core/replication/partition/isr.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
@@ -72,17 +73,12 @@ bool may_be_on_failed_disk(const ReplicaOptions& options,
            is_member(partition.isr, options.node) || partition.leader == no_node;
 }
 
-// The only replica of a partition must not start empty when its folder is lost, because it would
-// give its offsets to other records. An operator who has replaced its disk has accepted that.
+// Tells the only replica of a partition which records it has had, in case they are lost.
 void expect_lost_records(const metadata::Image& image, ReplicaSetup& setup) {
     const storage::OpenedDirectory* const opened = setup.options.opened.get();
-    constexpr auto kind = static_cast<std::size_t>(storage::CheckpointKind::recovery_point);
-    if (opened == nullptr || setup.how.has_replicas || !opened->failures.empty() ||
+    if (opened == nullptr ||
         setup.options.storage_rules.integrity != storage::IntegrityRule::checks ||
-        !opened->checkpoints.at(kind).contains(setup.name) ||
-        metadata::is_replica_offline(image,
-                                     *image.find_partition(setup.id.topic, setup.id.index),
-                                     setup.options.node))
+        !must_have_only_copy(*opened, image, setup.name, setup.options.node))
         return;
     for (const storage::FoundPartition& found :
          std::ranges::equal_range(opened->partitions,
@@ -95,12 +91,8 @@ void expect_lost_records(const metadata::Image& image, ReplicaSetup& setup) {
             setup.how.former_end = found.high_watermark;
         return;
     }
-    const storage::FoundPartition saved = opened->partition_in(setup.name, {});
-    // After a crash, it can have had records that no checkpoint knows.
-    const Offset least = opened->clean_shutdown ? saved.log_start : saved.log_start + 1;
-    setup.how.log_start = saved.log_start;
-    setup.how.former_end =
-        std::max({least, saved.recovery_point, saved.high_watermark.value_or(least)});
+    setup.how.log_start = opened->partition_in(setup.name, {}).log_start;
+    setup.how.former_end = former_end_of(*opened, setup.name);
 }
 
 // True if another process has taken over the node.id of this one.

@@ -69,7 +69,7 @@ constexpr const char* no_id_remedy = "the metadata decides whether the log is us
 bool is_file_of_partition(const runtime::DirectoryEntry& entry) {
     return entry.name.find_first_not_of("0123456789") == 20 ||
            entry.name.starts_with(partition_metadata_name) ||
-           entry.name.starts_with(epoch_file_name);
+           entry.name.starts_with(epoch_file_name) || entry.name.starts_with(seal_file_name);
 }
 
 // The unique part of a marked folder begins with 16 zeros, which no random UUID does.

@@ -54,17 +54,11 @@ bool has_history_below(Offset base,
 }
 
 // The first operation fails if the whole disk is gone, so that nothing is made in its mount point.
-std::vector<DiskOp> restore_folder(const std::string& folder, const Uuid& topic_id) {
+std::vector<DiskOp> restore_folder(const std::string& folder) {
     const std::string root = parent_of(folder);
-    std::vector<DiskOp> operations =
-        write_atomically(fmt::format("{}/{}", folder, partition_metadata_name),
-                         Bytes::copy_of(as_bytes(encode_partition_metadata(topic_id))),
-                         scratch_slot);
-    operations.insert(operations.begin(),
-                      {ModifiedAt{fmt::format("{}/{}", root, meta_file_name)},
-                       MakeDirectory{folder},
-                       SyncDirectory{root}});
-    return operations;
+    return {ModifiedAt{fmt::format("{}/{}", root, meta_file_name)},
+            MakeDirectory{folder},
+            SyncDirectory{root}};
 }
 
 // Follows the operations of a job in a folder that was durable when it began.
@@ -135,7 +129,7 @@ Step RecoveryJob::step(Completion completion) {
     const bool lacks_folder =
         phase_ == Phase::sort && completion.error && completion.error->code == IoCode::not_found;
     if (lacks_folder && plan_.open.former_end && !std::exchange(has_made_folder_, true)) {
-        enqueue(restore_folder(plan_.directory, plan_.open.topic_id));
+        enqueue(restore_folder(plan_.directory));
         return go(Phase::list);
     }
     if (completion.error) return Finished{completion.error};
@@ -284,7 +278,8 @@ Step RecoveryJob::sort_entries() {
         // While the log is open, other files may be being written: quorum-state, a snapshot.
         const bool is_leftover = (is_junk(entry.name) && !parse_restart_marker(entry.name)) ||
                                  is_expired_aside(entry.name, plan_.now);
-        if (is_leftover && !plan_.seal) queue_.emplace_back(RemovePath{path(entry.name), {}});
+        if (is_leftover && !plan_.seal)
+            queue_.emplace_back(RemovePath{path(entry.name), IfMissing::go_on});
         const auto name = parse_segment_file_name(entry.name);
         if (!name || name->kind == SegmentFile::log || name->kind == SegmentFile::snapshot)
             continue;

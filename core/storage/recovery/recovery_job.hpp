@@ -139,6 +139,7 @@ private:
     void note_broken_seal(const std::string& reason);
     bool is_seal_outdated() const;
     void expect_records();
+    void seal_lost_records();
     void expect_active_indexes();
     void name_active_indexes();
     void set_merged_segments_aside();

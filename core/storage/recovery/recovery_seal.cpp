@@ -83,6 +83,13 @@ Step RecoveryJob::load_seal() {
     if (!has_seal_) file_.seal = {.gaps_below = any_segment};
     if (is_opening() && plan_.checks_integrity) set_merged_segments_aside();
     expect_records();
+    // The topic id follows the seal, because a folder with only this file is a new one.
+    if (has_made_folder_) {
+        const std::string text = encode_partition_metadata(plan_.open.topic_id);
+        enqueue(write_atomically(path(std::string(partition_metadata_name)),
+                                 Bytes::copy_of(as_bytes(text)),
+                                 scratch_slot));
+    }
     return sort_entries();
 }
 
@@ -176,12 +183,21 @@ void RecoveryJob::expect_records() {
     }
     if (was_clean && seal.closed) expect_segment(seal.closed->base);
     if (found_.empty()) {
-        const Offset first = has_seal_ ? seal.first_base : plan_.open.log_start;
-        if (synced_end_ > plan_.open.log_start) expect_segment(first);
+        if (synced_end_ <= plan_.open.log_start) return;
+        if (!has_seal_) seal_lost_records();
+        expect_segment(seal.first_base);
     } else if (has_seal_ && found_.front().base > std::max(seal.first_base, plan_.open.log_start)) {
         // This would look like retention, and the followers of this log would delete their copies.
         expect_segment(seal.first_base);
     }
+}
+
+// The claim is durable before an empty file stands in for the segment. After a crash, that file
+// would otherwise pass for a log that has never had records.
+void RecoveryJob::seal_lost_records() {
+    file_.seal.first_base = file_.seal.log_start = plan_.open.log_start;
+    file_.seal.synced_end = synced_end_;
+    write_seal();
 }
 
 // A segment is claimed only when the name of its successor is durable. A power loss can take the

@@ -1,5 +1,6 @@
 #include "tests/core/replication/replica_lab.hpp"
 
+#include "core/replication/directories/lost_folders.hpp"
 #include "tests/core/metadata/registration.hpp"
 
 namespace glasslog::replication::test {
@@ -85,7 +86,15 @@ bool ReplicaLab::start() {
         DirectorySet::Hooks{[this](const PartitionId& id, const Uuid& in) { placed[id] = in; },
                             [this](const Uuid& directory) { failed.push_back(directory); }});
     places_->fail_unopened();
-    options.opened = std::make_shared<const storage::OpenedDirectory>(**opened);
+    LostFolders lost = find_lost_folders(std::make_shared<const storage::OpenedDirectory>(**opened),
+                                         *directory_,
+                                         *image_,
+                                         options.node,
+                                         false);
+    options.opened = lost.opened;
+    storage::JobRunner runner(runtimes_[0]->executor, runtimes_[0]->disk);
+    const auto seal = [&](auto done) { runner.run(std::move(lost.sealing), std::move(done)); };
+    if (lost.sealing && !await<Expected<void, IoError>>(seal)) return false;
     auto left = std::make_shared<int>(reactor_count_);
     for (const auto& runtime : runtimes_) {
         managers_.push_back(std::make_unique<ReplicaManager>(*runtime, *places_, options));

@@ -326,8 +326,41 @@ std::size_t count_lost_at_start(TwoDirectories& lab) {
     storage::OffsetCheckpoint listed = lab.options.opened->checkpoints.at(
         static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
     for (const storage::FoundPartition& found : lab.options.opened->partitions)
-        listed.erase(found.name);
+        if (found.topic_id) listed.erase(found.name);
     return listed.size();
+}
+
+// The crash strikes twice, so that the second start finds a folder that is half made.
+TEST(DirectorySetTest, TheOnlyReplicaRefusesItsLostFolderAfterAnyCrashOfAStart) {
+    for (const auto model : {std::optional<sim::CrashModel>(), std::optional(sim::CrashModel{})}) {
+        bool has_crashed = true;
+        for (std::uint64_t k = 0; has_crashed; ++k) {
+            TwoDirectories lab(k + 1, 2);
+            ASSERT_TRUE(lab.start());
+            lab.create("orders", 3);
+            for (int index = 0; index < 3; ++index)
+                lab.append(lab.id("orders", index), {.count = 2});
+            ASSERT_TRUE(lab.stop());
+            for (const std::string& directory : lab.log_directories) {
+                const std::string name = lab.folders(directory).front();
+                ASSERT_TRUE(lab.lab().image().rename(directory + "/" + name, name).has_value());
+                ASSERT_TRUE(lab.lab().image().sync_directory(directory).has_value());
+            }
+
+            lab.lab().crash_at(lab.lab().boundaries() + k, model);
+            has_crashed = !lab.start();
+            lab.crash(model);
+            lab.lab().crash_at(lab.lab().boundaries() + k / 2, model);
+            if (lab.start()) lab.pass();
+            lab.crash(model);
+            ASSERT_TRUE(lab.start()) << k << lab.open_error;
+
+            int accepted_count = 0;
+            for (int index = 0; index < 3; ++index)
+                accepted_count += lab.append(lab.id("orders", index), {})->error == WireError::none;
+            ASSERT_EQ(accepted_count, 1) << k;
+        }
+    }
 }
 
 TEST(DirectorySetTest, AFolderThatWasGivenUpOnAFullDiskDoesNotCountAsLost) {

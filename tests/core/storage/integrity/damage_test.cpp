@@ -615,6 +615,25 @@ TEST(LogDamage, ByASegmentThatComesBackInsideACompactedOneIsSetAside) {
     EXPECT_EQ(copy.read_all(Offset(0)), copy.text);
 }
 
+TEST(LogDamage, ThatTakesAllFilesIsStillKnownAfterAnyCrashOfItsRecovery) {
+    bool has_crashed = true;
+    for (std::uint64_t k = 0; has_crashed; ++k) {
+        Copy copy;
+        OpenLog how = copy.stop(Shutdown::unclean);
+        how.former_end = copy.end;
+        for (const std::string& name : copy.files())
+            copy.lose(name);
+
+        copy.lab().crash_at(copy.lab().boundaries() + k, std::nullopt);
+        has_crashed = !copy.open(how);
+        copy.crash(std::nullopt);
+        copy.must_open(how);
+
+        ASSERT_TRUE(copy.log().is_incomplete()) << k;
+        ASSERT_EQ(copy.log().damage()->end, copy.end) << k;
+    }
+}
+
 TEST(LogDamage, OfTheEpochOfADeletedBatchDoesNotReachLaterOnes) {
     constexpr std::size_t highest_byte_of_epoch = 12;
     Copy copy;
