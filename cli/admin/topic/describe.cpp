@@ -193,6 +193,7 @@ private:
         for (const auto& [id, log] : found->second) {
             one.lags[id] = lag_of(logs, one.partition, one.view.leader, id);
             if (log.size_bytes) one.sizes[id] = *log.size_bytes;
+            if (log.is_damaged) one.damaged.push_back(id);
         }
     }
 

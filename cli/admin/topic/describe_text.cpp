@@ -34,6 +34,8 @@ std::string lag_text(const PartitionFacts& facts) {
 std::string state_text(const PartitionFacts& facts) {
     std::vector<std::string> states;
     if (is_offline(facts)) states.emplace_back("offline");
+    if (!facts.damaged.empty())
+        states.push_back(fmt::format("damaged on broker {}", nodes_text(facts.damaged)));
     if (is_under_replicated(facts)) states.emplace_back("under-replicated");
     if (!is_offline(facts) && is_under_min_isr(facts))
         states.push_back(fmt::format("below min.insync.replicas={}", facts.min_isr));
@@ -128,6 +130,7 @@ Json json_of(const PartitionFacts& facts) {
     json["elr"] = ids_json(facts.sets.elr);
     json["last_known_elr"] = ids_json(facts.sets.last_known_elr);
     json["offline_replicas"] = ids_json(facts.sets.offline);
+    json["damaged_replicas"] = ids_json(facts.damaged);
     json["adding"] =
         ids_json(facts.reassignment ? facts.reassignment->adding : std::vector<NodeId>());
     json["removing"] =

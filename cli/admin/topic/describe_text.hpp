@@ -33,6 +33,7 @@ struct PartitionFacts {
     std::map<NodeId, std::int64_t> sizes;  // bytes
     std::int64_t min_isr = 1;              // min.insync.replicas
     std::optional<TierOffsets> tiers;      // set if the topic is tiered and the leader responds
+    std::vector<NodeId> damaged;           // replicas whose broker reports unrepaired damage
 };
 
 // Replicas that are still being added do not count.

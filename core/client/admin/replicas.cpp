@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 namespace glasslog::client {
@@ -185,6 +186,13 @@ struct ReplicaAdmin::Logs {
             for (const auto& topic : directory.topics)
                 take(topic);
         }
+        std::set<std::string_view> damaged;
+        for (const protocol::Trouble& trouble : response.troubles) {
+            if (trouble.kind == protocol::TroubleKind::damaged_replica)
+                damaged.insert(trouble.subject);
+        }
+        for (auto& [partition, log] : found)
+            log.is_damaged = damaged.contains(partition.text());
     }
 
     void take(const protocol::DescribeLogDirsResponse::Topic& topic) {
@@ -230,6 +238,7 @@ void ReplicaAdmin::ask_logs(NodeId broker,
                             const std::vector<TopicPartition>& partitions,
                             ClientDone<ReplicaLogs> done) {
     protocol::DescribeLogDirsRequest sizes;
+    sizes.wants_status = true;
     sizes.topics.emplace();
     group_by_topic(partitions, *sizes.topics, [](auto& topic, const TopicPartition& one) {
         topic.topic = one.topic;

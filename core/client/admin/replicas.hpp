@@ -46,6 +46,7 @@ struct ReplicaSets {
 struct ReplicaLog {
     std::optional<std::int64_t> size_bytes;
     std::optional<Offset> log_end;
+    bool is_damaged = false;  // found and not yet repaired; Kafka's brokers do not report it
 
     friend bool operator==(const ReplicaLog&, const ReplicaLog&) = default;
 };

@@ -111,6 +111,20 @@ def test_a_node_that_rolls_compacts_and_deletes_causes_no_alarm(cluster, glasslo
     pytest.fail("the node has not compacted and deleted segments")
 
 
+@pytest.mark.quick
+def test_status_and_describe_show_a_damaged_sole_replica(stopped):
+    stopped.start().run("topic", "create", "intact")
+    flip(stopped.data / f"orders-0/{FIRST}.log", 100)
+
+    stopped.run("verify", "orders", code=1)
+
+    eventually(lambda: "every replica of orders-0" in stopped.run("status", code=None).stdout, "status is silent")
+    assert "damaged on broker 1" in stopped.run("topic", "describe", "orders").stdout
+    described = json.loads(stopped.run("topic", "describe", "--json").stdout)
+    assert {topic["name"]: topic["partitions"][0]["damaged_replicas"] for topic in described} == {
+        "intact": [], "orders": [1]}
+
+
 def test_accepting_a_loss_gives_up_only_the_damaged_records(stopped, glasslog):
     folder = stopped.data / "orders-0"
     segment, last = folder / f"{FIRST}.log", max(folder.glob("*.log"))
