@@ -83,9 +83,11 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
     const std::uint64_t damaged = count_of(FindingKind::damage);
     const std::uint64_t unchecked = count_of(FindingKind::unchecked);
     const ExitCode code = damaged + unchecked > 0 ? ExitCode::failed : ExitCode::done;
+    const bool has_read_files = flags.client.bootstrap.empty();
     if (flags.is_json) {
         fmt::print("{}\n",
                    to_text({{"intact", code == ExitCode::done},
+                            {"checked", has_read_files ? "files" : "served_records"},
                             {"logs", report.log_count},
                             {"batches", report.batch_count},
                             {"bytes", report.bytes},
@@ -94,13 +96,14 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
     }
     for (const VerifyFinding& one : report.findings)
         fmt::print("{:9}  {}\n", name_of_finding(one.kind), finding_text(one));
+    const char* const no_damage = has_read_files ? "no damage" : "no damage in the served records";
     fmt::print("{}, {}, {} bytes: {}{}\n",
                counted(report.log_count, "log"),
                counted(report.batch_count, "batch"),
                report.bytes,
-               damaged == 0 ? "no damage" : "damage in " + counted(damaged, "place"),
+               damaged == 0 ? no_damage : "damage in " + counted(damaged, "place"),
                unchecked == 0 ? "" : fmt::format(", {} not checked", unchecked));
-    if (damaged > 0 && flags.client.bootstrap.empty()) {
+    if (damaged > 0 && has_read_files) {
         fmt::print(
             "A node repairs small files by itself, and records from other replicas. If no "
             "replica\nhas them, restore a backup, or see --accept-loss.\n");
@@ -114,6 +117,12 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
         fmt::print(
             "A node repairs what it cannot read. If this lasts, see \"When a file is damaged\" in\n"
             "docs/how-to/manage-disks.md.\n");
+    }
+    if (!has_read_files) {
+        fmt::print(
+            "Nodes serve their newest records from memory, which hides damage on their disks. To "
+            "check\nthe files, run glasslog verify DIR on each node, for each of its log "
+            "directories.\n");
     }
     return code;
 }

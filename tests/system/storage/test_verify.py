@@ -168,6 +168,20 @@ def test_root_leaves_files_that_the_user_of_the_node_can_open(stopped, glasslog)
         glasslog("verify", data)
 
 
+@pytest.mark.quick
+def test_a_check_of_served_records_names_the_command_that_reads_the_files(cluster, glasslog):
+    node = cluster()
+    node.run("topic", "create", "orders")
+    node.run("produce", "orders", input=VALUES[0] + "\n")
+    flip(node.data / f"orders-0/{FIRST}.log", 100)
+
+    said = node.run("verify", "orders").stdout
+
+    assert "no damage in the served records" in said and "run glasslog verify DIR" in said
+    assert json.loads(node.run("verify", "orders", "--json").stdout)["checked"] == "served_records"
+    assert json.loads(glasslog("verify", node.stop().data, "--json", code=1).stdout)["checked"] == "files"
+
+
 def damaged_cluster(cluster, offsets_by_node):
     """Three replicas with one record in each batch, of which the given ones are damaged."""
     nodes = cluster(3)
