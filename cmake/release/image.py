@@ -15,9 +15,11 @@ USER = 1000
 HOME = "/home/appuser"
 PROGRAM = "/opt/glasslog/bin/glasslog"
 PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
+# Compose keeps a declared volume when it recreates a container. Kafka's images declare the folders `data` in these two,
+# which would hide a user's volume at the parent. This way, the user's volume gets the data at either path.
+VOLUMES = ["/var/lib/kafka", "/var/lib/zookeeper"]
 CONFIG = [f"user={USER}:0", f"workingdir={HOME}", f"env=PATH={PATH}", "env=KAFKA_HOME=/opt/kafka",
-          "exposedports=9092/tcp", "volume=/var/lib/kafka/data", "volume=/var/lib/zookeeper/data",
-          "cmd=glasslog", "cmd=container"]
+          "exposedports=9092/tcp", *(f"volume={path}" for path in VOLUMES), "cmd=glasslog", "cmd=container"]
 
 # Health checks and start scripts use these. BusyBox has all other usual commands.
 DEBIAN_PROGRAMS = {"bash": "/bin/bash", "sh": "/bin/bash", "busybox": "/bin/busybox", "nc": "/bin/nc.openbsd"}
@@ -33,7 +35,7 @@ WRITABLE = [HOME, "/var/lib/kafka/data", "/var/lib/zookeeper/data", "/var/lib/zo
             "/opt/zookeeper-3.4.13/data", "/opt/zookeeper-3.4.6/data",
             "/tmp/kafka-logs", "/tmp/kraft-combined-logs", "/etc/kafka/secrets", "/etc/confluent/docker",
             "/mnt/shared/config", "/opt/kafka/config", "/opt/bitnami/kafka/config/certs"]
-WRITABLE_PARENTS = ["/etc/kafka", "/bitnami", "/opt/bitnami/kafka/config", "/var/lib/kafka", "/var/lib/zookeeper"]
+WRITABLE_PARENTS = ["/etc/kafka", "/bitnami", "/opt/bitnami/kafka/config", *VOLUMES]
 
 # The sample settings listen only on localhost, where a published port does not lead.
 PUBLISHED_PORTS = {

@@ -6,7 +6,6 @@
 #include "core/base/text/pattern.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/os/process.hpp"
-#include "core/storage/atomic_file.hpp"
 
 #include <fmt/format.h>
 
@@ -131,7 +130,7 @@ Words items_of(std::string list) {
 }
 
 std::string directory_on_volume(const Words& candidates, const std::string& mark) {
-    const std::set<std::string> points = mount_points();
+    std::set<std::string> points = mount_points();
     const auto is_on_volume = [&](const std::string& directory) {
         return std::ranges::any_of(points, [&](const std::string& point) {
             return point != "/tmp" && (directory + '/').starts_with(point + '/');
@@ -141,20 +140,11 @@ std::string directory_on_volume(const Words& candidates, const std::string& mark
         if (is_on_volume(directory) && os::path_exists(fmt::format("{}/{}", directory, mark)))
             return directory;
     }
-    return *std::find_if(candidates.begin(), candidates.end() - 1, is_on_volume);
-}
-
-void note_hidden_volume(const std::string& directory, Plan& plan) {
-    const std::set<std::string> points = mount_points();
-    const std::string parent = storage::parent_of(directory);
-    if (parent == "/" || parent == "/tmp" || !points.contains(parent) ||
-        !points.contains(directory))
-        return;
-    plan.notes.push_back(fmt::format(
-        "the volume at {0} gets no data, because another one is mounted at {1}; unless you have "
-        "mounted that too, the data vanishes with the container, so mount your volume at {1}",
-        parent,
-        directory));
+    const auto first = std::find_if(candidates.begin(), candidates.end() - 1, is_on_volume);
+    // The image declares this volume, so it may be one that vanishes with the container.
+    points.erase("/var/lib/kafka");
+    const auto on_users_volume = std::ranges::find_if(candidates, is_on_volume);
+    return on_users_volume == candidates.end() ? *first : *on_users_volume;
 }
 
 Expected<std::string, InputError> read_secret(const std::string& path) {

@@ -74,10 +74,6 @@ Words items_of(std::string list);
 // with the entry `mark` has data and comes first, so that a further mount cannot hide that data.
 std::string directory_on_volume(const Words& candidates, const std::string& mark);
 
-// Adds a note if a volume is mounted at the parent of `directory`, and another one hides it there.
-// That is how the image's own volume, which vanishes with the container, takes a user's data.
-void note_hidden_volume(const std::string& directory, Plan& plan);
-
 // Returns the content without the line break at its end.
 Expected<std::string, InputError> read_secret(const std::string& path);
 

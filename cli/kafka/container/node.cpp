@@ -80,8 +80,6 @@ public:
         TRY(add_stores(environment_, plan_));
         TRY(add_logins(environment_, plan_));
         choose_directory();
-        for (const std::string& directory : broker::directories_in(text(settings::log_dirs)))
-            note_hidden_volume(directory, plan_);
         complete_defaults();
         report_the_rest();
         return std::move(plan_);
@@ -428,7 +426,7 @@ private:
             drop(settings::log_dir.key, "");
         if (has(settings::log_dirs)) return;
         const auto [of_wurstmeister, note] = wurstmeister_directory();
-        // The image declares the last one as a volume, so a user's own must come before it.
+        // The last one lies on the image's own volume, so it is the choice without any other.
         Words candidates{"/bitnami/kafka/data",
                          "/tmp/kafka-logs",
                          "/tmp/kraft-combined-logs",

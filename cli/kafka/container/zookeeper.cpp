@@ -127,7 +127,6 @@ Expected<Plan, InputError> plan_zookeeper(Environment environment) {
                                                    "/opt/zookeeper-3.4.6/data",
                                                    "/var/lib/zookeeper/data"},
                                                   "glasslog"));
-    note_hidden_volume(plan.settings["dataDir"], plan);
     const std::string id_file = os::absolute_path(plan.settings["dataDir"]) + "/myid";
     if (!id.empty()) plan.files[id_file] = id;
     if (!servers.empty() && !os::path_exists(id_file)) plan.files.try_emplace(id_file, "1");

@@ -254,9 +254,16 @@ def test_a_recreated_container_finds_the_directory_of_its_broker(terminal, with_
     assert "if its data is in /kafka/kafka-logs-host1 or" in with_volumes(connect, "/kafka")
 
 
-@pytest.mark.parametrize(("variables", "folder"), [("KAFKA_NODE_ID=1", "kafka"), ("ZOO_MY_ID=1", "zookeeper")])
-def test_a_volume_that_the_images_own_one_hides_is_named(with_volumes, variables, folder):
-    own = f"/var/lib/{folder}/data"
+@pytest.mark.parametrize(("variables", "volumes", "setting"), [
+    ("KAFKA_NODE_ID=1", "", "log.dirs=/var/lib/kafka/data"),
+    ("KAFKA_NODE_ID=1", "/var/lib/kafka/data", "log.dirs=/var/lib/kafka/data"),
+    ("KAFKA_LOG_DIR=/tmp/x", "", "log.dirs=/var/lib/kafka/data"),
+    ("KAFKA_LOG_DIR=/var/lib/kafka/x", "", "log.dir=/var/lib/kafka/x"),
+    ("KAFKA_LOG_DIR=/var/lib/kafka/x", "/var/lib/kafka/x", "log.dir=/var/lib/kafka/x"),
+    ("KAFKA_LOG_DIR=/var/lib/kafka/x", "/var/lib/kafka/data", "log.dirs=/var/lib/kafka/data"),
+    ("KAFKA_LOG_DIR=/var/lib/kafka/x", "/bitnami", "log.dirs=/bitnami/kafka/data"),
+    ("ZOO_MY_ID=1", "/var/lib/zookeeper/data", "dataDir=/var/lib/zookeeper/data")])
+def test_a_users_volume_is_preferred_to_those_of_the_image(with_volumes, variables, volumes, setting):
+    said = with_volumes(variables, "/var/lib/kafka", "/var/lib/zookeeper", *volumes.split())
 
-    assert "gets no data" not in with_volumes(variables, own)
-    assert f"mount your volume at {own}" in with_volumes(variables, f"/var/lib/{folder}", own)
+    assert setting in said.splitlines()

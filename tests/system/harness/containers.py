@@ -66,14 +66,16 @@ class Container:
                 "sh", "-c", f'cd {self.image.config["WorkingDir"]} && exec "$@"', "sh", *words]
 
     def _mount_lines(self):
-        for path in self.image.config["Volumes"]:
-            yield f"mount --bind {self.root}{path} {self.root}{path}"
+        """As in Docker, outer volumes come first, and the image's own are new unless the service mounts their paths."""
+        sources = dict.fromkeys(self.image.config["Volumes"], "")
         for volume in self.service.get("volumes", []):
             source, target = volume.split(":")[:2]
+            sources[target] = source
+        for number, (target, source) in enumerate(sorted(sources.items())):
             inside = f"{self.root}{target}"
             if "/" not in source:  # A new volume begins as a copy of the image's folder.
-                source = self.project.folder / f"volume-{source}"
-                yield f"[ -d {source} ] || cp -a {inside} {source}"
+                source = self.project.folder / f"volume-{source}" if source else self.folder / f"anonymous-{number}"
+                yield f"[ -d {source} ] || cp -a {self.image.root}{target} {source}"
             elif not (source := self.project.file(source)).exists():
                 continue
             yield f"mkdir -p {inside}" if source.is_dir() else f"mkdir -p {Path(inside).parent}; touch {inside}"

@@ -141,7 +141,8 @@ def alone(images, folder, **service):
     return Project({"kafka": {"image": "kafka", "ports": ["9092:9092"], **service}}, images, folder)
 
 
-@pytest.mark.parametrize("target", ["/var/lib/kafka/data", "/bitnami", "/bitnami/kafka", "/kafka", "/tmp/kafka-logs"])
+@pytest.mark.parametrize("target", [
+    "/var/lib/kafka", "/var/lib/kafka/data", "/bitnami", "/bitnami/kafka", "/kafka", "/tmp/kafka-logs"])
 def test_records_outlive_their_container_on_each_usual_volume(images, tmp_path, target):
     with alone(images, tmp_path, volumes=[f"data:{target}"]) as project:
         container = project.containers["kafka"]
