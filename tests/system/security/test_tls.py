@@ -245,6 +245,29 @@ def test_a_certificate_is_revoked_without_a_restart_even_by_an_outdated_list(clu
 
 
 @pytest.mark.quick
+@pytest.mark.parametrize("dn, san, refused", [
+    ("FALSE", "TRUE", "another subject"), ("TRUE", "FALSE", "lacks a host name"), ("TRUE", "TRUE", "")])
+def test_a_changed_certificate_is_allowed_in_capital_letters(cluster, glasslog, tmp_path, dn, san, refused):
+    """Unlike other settings, those of one listener keep their spelling when the file is read."""
+    other = tmp_path / "other.pem"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-subj", "/CN=other", "-keyout", other, "-out", other], check=True, capture_output=True)
+    plain, tls = free_ports(2)
+    node = new_node(cluster, 1, (f"listeners=PLAINTEXT://127.0.0.1:{plain},SSL://127.0.0.1:{tls}\n{OWN_STORES}"
+                                 f"listener.name.ssl.ssl.allow.dn.changes={dn}\n"
+                                 f"listener.name.ssl.ssl.allow.san.changes={san}\n"))
+    wait_until_listening(node.launch())
+
+    done = glasslog("config", "set", "--broker", "1", f"listener.name.ssl.ssl.keystore.location={other}",
+                    "-b", f"127.0.0.1:{plain}", code=1 if refused else 0)
+
+    assert refused in done.stderr
+    if not refused:
+        node.logged("read the key stores and trust stores again")
+        assert ssl.get_server_certificate(("127.0.0.1", tls)) in other.read_text()
+
+
+@pytest.mark.quick
 def test_the_metrics_say_when_a_certificate_expires(cluster):
     port, http = free_ports(2)
     node = new_node(cluster, 1, f"listeners=SSL://127.0.0.1:{port}\n{OWN_STORES}")

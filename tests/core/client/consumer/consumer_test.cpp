@@ -257,6 +257,36 @@ TEST_F(ConsumerTest, DoesNotGoBackIfItsLeaderRestartsWithAnEarlierLogStart) {
     EXPECT_EQ(take(5), numbers(5, 10));
 }
 
+TEST_F(ConsumerTest, HasNoLeaderEpochToCommitUntilItReadsFromAnOffsetWithoutOne) {
+    broker_.append(0, batch_of(0, 5));
+    make({.out_of_range = OutOfRange::earliest});
+
+    consumer_->add({partition_, Offset{5}, no_leader_epoch});
+
+    EXPECT_TRUE(poll(1000, Duration::milliseconds(100))->empty());
+    EXPECT_EQ(consumer_->leader_epoch(partition_), no_leader_epoch);
+    broker_.append(0, batch_of(5, 5));
+    EXPECT_EQ(take(5), numbers(5, 10));
+    EXPECT_EQ(consumer_->leader_epoch(partition_), LeaderEpoch{0});
+}
+
+TEST_F(TwoBrokersTest, KeepsTheEpochOfItsLastRecordWhileItDoubtsALeader) {
+    make({.out_of_range = OutOfRange::earliest});
+    consumer_->add({partition_, Offset{0}, no_leader_epoch});
+    ASSERT_EQ(poll(3)->size(), 3U);
+    // Node 2 lacks the records. The brokers disagree on its epoch, so its refusal stays in doubt.
+    broker_.logs[0].leader = second_.logs[0].leader = NodeId{2};
+    broker_.logs[0].leader_epoch = LeaderEpoch{1};
+    second_.logs[0].leader_epoch = LeaderEpoch{2};
+    broker_.fetch_errors.assign(1000, WireError::not_leader_or_follower);
+    ASSERT_TRUE(run_until([&] { return second_.fetched.size() == 2; }));
+
+    ASSERT_EQ(take(7), numbers(3, 10));
+
+    EXPECT_EQ(consumer_->position(partition_), Offset{10});
+    EXPECT_EQ(consumer_->leader_epoch(partition_), LeaderEpoch{0});
+}
+
 TEST_F(ConsumerTest, TakesTheLeaderEpochOfAMarkerThatItHasPassed) {
     broker_.append(0, batch_of(0, 2));
     broker_.logs[0].leader_epoch = LeaderEpoch{3};
