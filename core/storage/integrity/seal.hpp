@@ -7,7 +7,7 @@
 // It is a text of lines, each with a CRC-32C of itself and all lines before it:
 //
 //   seal 1 3 7Tn0LJ1hQ2mYlWx3u8kq5A 2b9f1c07     version, further lines of the head, topic id
-//   start 0 0 0 5d1e88a2                         first segment, log start, gaps_below
+//   start 0 0 0 5d1e88a2                         first segment, log start, encoded gaps_below
 //   epoch 0 0 90c4e7b3
 //   segment 0 104 1047904 …
 //   synced 131 0e6a41fd
