@@ -64,10 +64,30 @@ Subject subject_named(const std::set<std::string>& names, const Snapshot& last) 
     return subject;
 }
 
+bool is_guest(const std::string& name, const Snapshot& last) {
+    return std::ranges::any_of(*last.nodes, [&](const auto& node) {
+        return node.second->role == NodeRole::guest && last.node_name(node.first) == name;
+    });
+}
+
+// Guests share files and call each other, which no event shows. So the failure of one, such as a
+// checker, can come from any node, and from the partitions of any guest.
+Subject subject_of_guests(const Snapshot& last) {
+    Subject subject;
+    for (const auto& [id, node] : *last.nodes)
+        subject.nodes.insert(id);
+    for (const auto& [key, used] : *last.clients) {
+        if (is_guest(last.node_name(key.node), last)) subject.partitions.insert(key.name);
+    }
+    return subject;
+}
+
 // Returns the subject of the last event.
 Subject subject_of(std::span<const Event> events, const Snapshot& last) {
     AnyKind kind = decode(events.back());
     const kinds::Affected affected = affected_by(kind);
+    if (affected.partition.empty() && affected.group.empty() && is_guest(affected.client, last))
+        return subject_of_guests(last);
     std::set<std::string> names{affected.partition, affected.group, affected.client};
     if (const auto* fault = kind.as<kinds::FaultInjected>()) {
         for (const std::string& target : fault->targets.items())

@@ -1,5 +1,7 @@
 #include "core/timeline/query/explanation.hpp"
 
+#include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/guest.hpp"
 #include "tests/core/trace/sample.hpp"
 
 #include <gtest/gtest.h>
@@ -48,6 +50,24 @@ TEST(ExplanationTest, OmitsFaultsOfOtherNodesAndThoseAfterTheLoss) {
         "   0.001 s  The fault 'cut b1 | others' was injected (#4).\n"
         "   0.004 s  b2 became the leader of orders-0, with the records below offset 0 (#8).\n"
         "   0.005 s  b1 lost offsets 0 to 9 of orders-0: the leader does not have them (#9).\n");
+}
+
+TEST(ExplanationTest, LeadsFromTheCrashOfOneGuestToTheFailureOfAnother) {
+    const NodeId wallet{7};
+    const NodeId audit{8};
+    EventScript s;
+    s.add(0, broker, kinds::NodeStarted{"b1", "broker", 1});
+    s.add(0, wallet, kinds::NodeStarted{"wallet", "guest", 1});
+    const EventId crash = s.add(1, wallet, kinds::NodeCrashed{"process"});
+    s.add(2, audit, kinds::NodeStarted{"audit", "guest", 1});
+    s.add(2, audit, kinds::GuestRecognized{"consumer", "audit", "m1"});
+    s.add(3, broker, kinds::GroupChanged{"audit", "classic", "Stable"});
+    s.add(4, broker, kinds::MemberRemoved{"audit", "m1", "it has left"});
+    const EventId exit = s.add(5, audit, kinds::GuestExited{"own", 1});
+    const EventId found =
+        s.add(5, no_node, kinds::InvariantViolated{"p", "t", "p", "t", {.client = "audit"}});
+
+    EXPECT_EQ(main_causes(timeline_of(s.events()), found), (std::vector{crash, exit}));
 }
 
 TEST(ExplanationTest, ShowsOnlyTheLastThreeFaults) {
