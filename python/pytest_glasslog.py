@@ -102,7 +102,8 @@ class Glasslog:
         shrunk = self._json("shrink", failure["scenario"], f"--strategy={failure['strategy']}",
                             f"--seed={failure['seed']}", f"--out={scenario}", "--json")
         self._run("run", scenario, f"--trace={trace}")
-        return "\n".join([failure["text"], "", *shrunk["story"], "", f"failed: {failure['text']}",
+        return "\n".join([f"{failure['scenario']}: {failure['text']}", "", *shrunk["story"], "",
+                          f"failed: {failure['text']}",
                           f"  repeat it: glasslog sim run {shlex.quote(str(scenario))}",
                           f"  see its causes: glasslog-gui {shlex.quote(str(trace))}"])
 

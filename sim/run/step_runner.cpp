@@ -135,11 +135,16 @@ void StepRunner::give_up(std::size_t block) {
     if (!is_waiting_ || next_ != block) return;
     const When& when = std::get<When>(scenario_.blocks[block].trigger);
     is_waiting_ = false;
+    report_unmet(when, fmt::format("within {}", when.within));
+    next_ = scenario_.blocks.size();  // the blocks below depend on it
+}
+
+void StepRunner::report_unmet(const When& when, const std::string& limit) {
     // The condition can have become true at this very instant.
     const std::optional<Mismatch> mismatch = conditions_.mismatch(when.condition, bound());
-    const std::string late = fmt::format("the condition was not met within {}: ", when.within);
-    Problem problem{.text = mismatch ? late + mismatch->text() : late,
-                    .line = scenario_.blocks[block].place.line,
+    const std::string late = fmt::format("the condition was not met {}: ", limit);
+    Problem problem{.text = late + (mismatch ? mismatch->text() : print(when.condition)),
+                    .line = scenario_.blocks[next_].place.line,
                     .name = late + print(when.condition)};
     if (mismatch) problem.affected = mismatch->affected;
     if (!when.fail.empty()) {
@@ -147,16 +152,19 @@ void StepRunner::give_up(std::size_t block) {
         problem.summary = Phrase{when.fail, {}};
     }
     expectations_.problem(std::move(problem));
-    next_ = scenario_.blocks.size();  // the blocks below depend on it
 }
 
 void StepRunner::end() {
     has_ended_ = true;
-    if (next_ < scenario_.blocks.size()) {
-        expectations_.problem(
-            {"the scenario ended before this block began", scenario_.blocks[next_].place.line});
-    }
     is_waiting_ = false;
+    if (next_ == scenario_.blocks.size()) return;
+    const Block& block = scenario_.blocks[next_];
+    if (const auto* const when = std::get_if<When>(&block.trigger)) {
+        report_unmet(*when, "before the scenario ended");
+    } else {
+        expectations_.problem(
+            {"the scenario ended before these steps were due; let it end later", block.place.line});
+    }
     next_ = scenario_.blocks.size();
 }
 

@@ -89,6 +89,7 @@ private:
     void fire(std::size_t block);
     void evaluate();
     void give_up(std::size_t block);
+    void report_unmet(const When& when, const std::string& limit);
     void perform(const Step& step);
     void report_refusal(const Step& step, const std::string& reason);
     void change(const Step& step, const char* name, const std::string& target);

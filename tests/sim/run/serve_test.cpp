@@ -194,6 +194,19 @@ TEST(RunTest, AConditionThatNeverHoldsFailsWithItsText) {
     EXPECT_THAT(report.verdict, HasSubstr("too few"));
 }
 
+TEST(RunTest, AScenarioThatEndsTooEarlySaysWhatItWasWaitingFor) {
+    const auto verdict_of = [](const std::string& blocks) {
+        return run_scenario(scenario_of(blocks + "end at 2s\n"), 1).verdict;
+    };
+
+    EXPECT_THAT(
+        verdict_of("when leader(orders-0) == 7 within 9s\n"),
+        HasSubstr("the condition was not met before the scenario ended: leader(orders-0) == 7, "
+                  "but the left side was"));
+    EXPECT_THAT(verdict_of("after 9s crash b1\n"),
+                HasSubstr("the scenario ended before these steps were due"));
+}
+
 TEST(RunTest, AnOrderlyStopLosesNoRecord) {
     const RunReport report = run_scenario(scenario_of("always acked-records-kept\n"
                                                       "at 1s stop b1\n"
