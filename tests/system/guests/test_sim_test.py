@@ -350,7 +350,8 @@ def test_scenario(glasslog):
     output = shop.of(sys.executable)("-m pytest -q -p no:cacheprovider test_shop.py test_wrong.py", code=1,
                                      env=os.environ | {"PYTHONPATH": str(shop.folder / "plugin")})
 
-    assert "2 failed, 1 passed" in output
+    assert "2 failed, 2 passed" in output
+    assert "flush.scenario: audit exited with 1" in output
     assert output.count("\nfailed: audit exited with 1: an order is missing in orders") == 2
     assert len(list(shop.folder.glob("glasslog-failures/test_wrong/test_*/*.trace"))) == 2
 
