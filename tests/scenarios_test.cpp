@@ -7,6 +7,7 @@
 
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/support/seeds.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -67,9 +68,7 @@ Scenario load(const std::string& file) {
     return *std::move(scenario);
 }
 
-std::uint64_t seed_count() {
-    if (const char* const given = std::getenv("GLASSLOG_SEEDS"))
-        return std::strtoull(given, nullptr, 10);
+std::uint64_t default_seed_count() {
     if (std::getenv("GLASSLOG_EXPLORE") == nullptr) return 5;
     return std::getenv("GLASSLOG_FULL") == nullptr ? 20 : 1000;
 }
@@ -200,7 +199,7 @@ TEST_P(ShrunkFailure, HoldsWithItsOwnSeed) {
     const RunReport own = run_scenario(scenario, scenario.seed);
 
     EXPECT_EQ(own.code, RunCode::holds) << report_text(own);
-    for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
+    for (const std::uint64_t seed : support::chosen_seeds(default_seed_count())) {
         const RunReport report = run_scenario(scenario, seed);
         ASSERT_NE(report.code, RunCode::violated) << report_text(report);
         if (seed == 1) expect_recorded_hash(GetParam(), report);
@@ -218,7 +217,7 @@ TEST_P(WrittenScenario, HasTheExpectedVerdictWithEverySeed) {
     const std::int64_t load_min = is_in_course(GetParam()) ? 5 : 100;
     std::map<std::string, bool> is_reached;  // by the text of a `sometimes` line
 
-    for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
+    for (const std::uint64_t seed : support::chosen_seeds(default_seed_count())) {
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
@@ -244,7 +243,7 @@ TEST_P(ScenarioWithMistake, HoldsWithoutIt) {
     Scenario scenario = load(GetParam());
     scenario.mistake.clear();
 
-    for (std::uint64_t seed = 1; seed <= seed_count(); ++seed) {
+    for (const std::uint64_t seed : support::chosen_seeds(default_seed_count())) {
         const RunReport report = run_scenario(scenario, seed);
         ASSERT_EQ(report.code, RunCode::holds) << report_text(report);
     }

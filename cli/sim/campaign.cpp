@@ -2,7 +2,6 @@
 
 #include "cli/sim/tally.hpp"
 #include "cli/sim/workers.hpp"
-#include "core/base/text/parse.hpp"
 #include "sim/run/run.hpp"
 
 #include <fmt/format.h>
@@ -30,7 +29,8 @@ constexpr std::uint64_t no_seed = UINT64_MAX;
 
 class Campaign {
 public:
-    Campaign(SeedRange seeds, Output output) : seeds_(seeds), output_(output), next_(seeds.first) {}
+    Campaign(sim::SeedRange seeds, Output output)
+        : seeds_(seeds), output_(output), next_(seeds.first) {}
 
     void take(const JobResult& result) {
         fmt::print(stderr, "{}", result.errors);
@@ -135,7 +135,7 @@ private:
         return inconclusive_text(effects_, marks_) + tally_.inconclusive_text();
     }
 
-    SeedRange seeds_;
+    sim::SeedRange seeds_;
     Output output_;
     std::uint64_t next_;                            // the seed whose line is printed next
     std::map<std::uint64_t, std::string> waiting_;  // later lines, by seed
@@ -167,28 +167,17 @@ std::string inconclusive_text(const Counts& effects, const Counts& marks) {
     return text;
 }
 
-Expected<SeedRange, InputError> parse_seeds(std::string_view text) {
-    if (const std::size_t dots = text.find(".."); dots != std::string_view::npos) {
-        const auto low = parse_number<std::uint64_t>(text.substr(0, dots));
-        const auto high = parse_number<std::uint64_t>(text.substr(dots + 2));
-        if (low && high && *low <= *high) return SeedRange{*low, *high};
-    } else if (const auto count = parse_number<std::uint64_t>(text)) {
-        if (*count > 0) return SeedRange{1, *count};
-    }
-    return Unexpected{InputError{"--seeds",
-                                 fmt::format("'{}' is neither a count nor a range", text),
-                                 "N or A..B, for example 1000 or 501..1000",
-                                 {}}};
-}
-
-ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output) {
+ExitCode run_campaign(const sim::Scenario& scenario,
+                      sim::SeedRange seeds,
+                      int jobs,
+                      Output output) {
     const RunSeed run = [&](std::uint64_t seed) {
         return sim::report_json(sim::run_scenario(scenario, seed));
     };
     return run_campaign(run, seeds, jobs, output);
 }
 
-ExitCode run_campaign(const RunSeed& run, SeedRange seeds, int jobs, Output output) {
+ExitCode run_campaign(const RunSeed& run, sim::SeedRange seeds, int jobs, Output output) {
     Campaign campaign(seeds, output);
     const auto ran = run_jobs({.first = seeds.first,
                                .last = seeds.last,

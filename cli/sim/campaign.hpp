@@ -4,9 +4,8 @@
 // reported as a finding, and the other seeds still run.
 
 #include "cli/common/exit_code.hpp"
-#include "core/base/errors.hpp"
-#include "core/base/expected.hpp"
 #include "sim/language/scenario.hpp"
+#include "sim/run/seed_range.hpp"
 #include "sim/specification/property_result.hpp"
 
 #include <cstdint>
@@ -14,19 +13,8 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 
 namespace glasslog::cli {
-
-// The closed range [first, last].
-struct SeedRange {
-    std::uint64_t first = 1;
-    std::uint64_t last = 1;
-};
-
-// Parses the option --seeds of any command: "A..B" with A <= B, or a positive count of seeds that
-// begin at 1.
-Expected<SeedRange, InputError> parse_seeds(std::string_view text);
 
 using Counts = std::map<std::string, std::uint64_t>;
 
@@ -43,11 +31,11 @@ enum class Output : std::uint8_t {
 // Runs every seed. Prints a summary, or one JSON line per seed, to standard output; progress goes
 // to standard error if it is a terminal. Returns the worst outcome of all seeds; false_green if a
 // requested fault, a `chaos` line or a named property was tested in no seed.
-ExitCode run_campaign(const sim::Scenario& scenario, SeedRange seeds, int jobs, Output output);
+ExitCode run_campaign(const sim::Scenario& scenario, sim::SeedRange seeds, int jobs, Output output);
 
 // Runs one seed in a forked process, and returns its report in the format of sim::report_json().
 using RunSeed = std::function<std::string(std::uint64_t seed)>;
 
-ExitCode run_campaign(const RunSeed& run, SeedRange seeds, int jobs, Output output);
+ExitCode run_campaign(const RunSeed& run, sim::SeedRange seeds, int jobs, Output output);
 
 }  // namespace glasslog::cli

@@ -164,7 +164,7 @@ ExitCode print_random_run(const direct::RandomRun<M>& run, const DirectFlags& fl
 // --shrink and --trace need one run, so they get the first that fails.
 template <direct::Model M>
 ExitCode print_first_failure(const direct::ExploreOptions& options,
-                             SeedRange seeds,
+                             sim::SeedRange seeds,
                              const DirectFlags& flags) {
     for (std::uint64_t seed = seeds.first;; ++seed) {
         const direct::RandomRun<M> run = direct::explore<M>(options, seed);
@@ -181,7 +181,7 @@ ExitCode print_first_failure(const direct::ExploreOptions& options,
 
 template <direct::Model M>
 ExitCode explore_seeds(const direct::ExploreOptions& options, const DirectFlags& flags) {
-    const auto seeds = parse_seeds(flags.seeds);
+    const auto seeds = sim::parse_seeds(flags.seeds);
     if (!seeds) return complain(direct_path<M>(), seeds.error());
     if (flags.is_shrunk || flags.is_traced) return print_first_failure<M>(options, *seeds, flags);
     const RunSeed run = [&](std::uint64_t seed) {

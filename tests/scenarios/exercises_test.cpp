@@ -5,12 +5,12 @@
 
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/support/seeds.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -64,10 +64,8 @@ Scenario load(const Exercise& exercise, const std::string& change = "") {
 
 // Also checks that the run is short enough for a phone, and that it reaches every stop.
 std::vector<RunReport> runs_of(const Scenario& scenario) {
-    const char* const given = std::getenv("GLASSLOG_SEEDS");
-    const std::uint64_t count = given == nullptr ? 3 : std::strtoull(given, nullptr, 10);
     std::vector<RunReport> reports;
-    for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    for (const std::uint64_t seed : support::chosen_seeds(3)) {
         reports.push_back(run_scenario(scenario, seed));
         EXPECT_LE(reports.back().event_count, 15'000U) << seed;
         for (const std::string& problem : reports.back().problems) {

@@ -136,7 +136,7 @@ Outcome run_exhibit(const ExhibitFlags& flags, const std::vector<Exhibit>& exhib
 }
 
 // Returns "" if the exhibit is in order.
-std::string problem_of(const Exhibit& exhibit, const std::optional<SeedRange>& seeds) {
+std::string problem_of(const Exhibit& exhibit, const std::optional<sim::SeedRange>& seeds) {
     const auto wrong = specimen_of(exhibit, Variant::wrong);
     const auto corrected = specimen_of(exhibit, Variant::corrected);
     if (!wrong || !corrected) return (wrong ? corrected : wrong).error().text();
@@ -153,8 +153,8 @@ std::string problem_of(const Exhibit& exhibit, const std::optional<SeedRange>& s
 }
 
 Outcome check_exhibits(const ExhibitFlags& flags, const std::vector<Exhibit>& exhibits) {
-    std::optional<SeedRange> seeds;
-    if (flags.seeds != "0") seeds = TRY(parse_seeds(flags.seeds));
+    std::optional<sim::SeedRange> seeds;
+    if (flags.seeds != "0") seeds = TRY(sim::parse_seeds(flags.seeds));
     std::size_t good_count = 0;
     const auto run = [&](std::uint64_t job) {
         std::string problem = problem_of(exhibits[job], seeds);

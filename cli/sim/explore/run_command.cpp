@@ -150,7 +150,7 @@ ExitCode run(const SimFlags& flags) {
     const auto apart = check_output("--trace", flags.trace, {flags.file});
     if (!apart) return complain("sim", apart.error());
     if (flags.seeds.empty()) return run_one(*scenario, flags);
-    const auto seeds = parse_seeds(flags.seeds);
+    const auto seeds = sim::parse_seeds(flags.seeds);
     if (!seeds) return complain("sim", seeds.error());
     const Output text = flags.lists_properties ? Output::full_text : Output::text;
     return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : text);

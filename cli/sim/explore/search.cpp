@@ -120,7 +120,7 @@ Expected<Part, InputError> parse_part(std::string_view text) {
 Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& exploration) {
     if (!flags.minutes.empty()) exploration.seed_count = searched_seeds_max;
     if (!flags.seeds) return {};
-    const SeedRange seeds = TRY(parse_seeds(*flags.seeds));
+    const sim::SeedRange seeds = TRY(sim::parse_seeds(*flags.seeds));
     if (seeds.first == 0 || seeds.last > std::uint64_t{INT64_MAX} ||
         seeds.last - seeds.first >= std::uint64_t{searched_seeds_max}) {
         return Unexpected{

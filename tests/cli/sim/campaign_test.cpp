@@ -23,7 +23,7 @@ std::string report_of(std::uint64_t seed) {
     return fmt::format(R"({{"code":0,"verdict":"","hash":"{:x}","events":1,"faults":[]}})", seed);
 }
 
-std::string summary(const RunSeed& run, SeedRange seeds, ExitCode expected) {
+std::string summary(const RunSeed& run, sim::SeedRange seeds, ExitCode expected) {
     testing::internal::CaptureStdout();
     const ExitCode code = run_campaign(run, seeds, 2, Output::text);
     EXPECT_EQ(code, expected);
@@ -31,10 +31,10 @@ std::string summary(const RunSeed& run, SeedRange seeds, ExitCode expected) {
 }
 
 TEST(CampaignTest, SeedsAreACountOrARange) {
-    EXPECT_THAT(parse_seeds("20").value(), testing::FieldsAre(1U, 20U));
-    EXPECT_THAT(parse_seeds("7..9").value(), testing::FieldsAre(7U, 9U));
+    EXPECT_THAT(sim::parse_seeds("20").value(), testing::FieldsAre(1U, 20U));
+    EXPECT_THAT(sim::parse_seeds("7..9").value(), testing::FieldsAre(7U, 9U));
     for (const char* const text : {"", "0", "-1", "9..1", "1..", "many", "18446744073709551616"})
-        EXPECT_FALSE(parse_seeds(text).has_value()) << text;
+        EXPECT_FALSE(sim::parse_seeds(text).has_value()) << text;
 }
 
 TEST(CampaignTest, RunsEverySeedOnce) {

@@ -2,10 +2,10 @@
 // and GLASSLOG_FULL=1 runs 1,000. GLASSLOG_SEEDS=200..299 chooses the seeds, for example to repeat
 // a failure or to divide the work.
 
-#include "core/base/text/parse.hpp"
 #include "tests/gui/stage_layout/shown_stage.hpp"
 #include "tests/gui/workshop/bench.hpp"
 #include "tests/gui/workshop/random_gestures.hpp"
+#include "tests/support/seeds.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -183,28 +183,20 @@ private:
     std::uint64_t counted_ = 0;
 };
 
-// Returns the first and the last seed.
-std::pair<int, int> property_seeds() {
-    if (const char* const chosen = std::getenv("GLASSLOG_SEEDS")) {
-        const std::vector<std::string> ends = split(chosen, '.');
-        return {parse_number<int>(ends.at(0)).value(), parse_number<int>(ends.back()).value()};
-    }
-    return {1, std::getenv("GLASSLOG_FULL") != nullptr ? full_seed_count : quick_seed_count};
-}
-
 TEST(WorkshopProperties, RandomGesturesKeepTheStageReadableTrueAndRepeatable) {
-    const auto [first, last] = property_seeds();
+    const bool is_full = std::getenv("GLASSLOG_FULL") != nullptr;
+    const auto seeds = support::chosen_seeds(is_full ? full_seed_count : quick_seed_count);
     SequenceTally tally;
 
-    for (int seed = first; seed <= last; ++seed) {
+    for (const std::uint64_t seed : seeds) {
         fmt::print(stderr, "seed {}\n", seed);  // in case of a crash
-        GestureSequence sequence(seed, tally);
+        GestureSequence sequence(static_cast<int>(seed), tally);
         const std::string flaw = sequence.run();
-        EXPECT_TRUE(flaw.empty()) << "GLASSLOG_SEEDS=" << seed << " fails " << flaw << "\n"
+        EXPECT_TRUE(flaw.empty()) << fmt::format("GLASSLOG_SEEDS={0}..{0} fails {1}\n", seed, flaw)
                                   << sequence.text();
     }
 
-    const int count = last - first + 1;
+    const auto count = static_cast<int>(seeds.back() - seeds.front() + 1);
     fmt::print("{} sequences, {} gestures, {} pictures, {} tiles\n",
                count,
                tally.gesture_count,

@@ -11,6 +11,7 @@
 #include "core/base/text/parse.hpp"
 #include "sim/faults/file_kinds.hpp"
 #include "tests/sim/search/support.hpp"
+#include "tests/support/seeds.hpp"
 
 #include <fmt/format.h>
 
@@ -171,22 +172,13 @@ std::vector<SweptCase> chosen_cases(std::uint64_t seed) {
     return chosen;
 }
 
-std::pair<std::uint64_t, std::uint64_t> swept_seeds() {
-    const std::string text = environment("GLASSLOG_SEEDS");
-    const auto number = [](std::string_view digits) {
-        return parse_number<std::uint64_t>(digits).value_or(1);
-    };
-    return {number(text.substr(0, text.find('.'))), number(text.substr(text.rfind('.') + 1))};
-}
-
 // Many combinations cannot happen: a crash leaves no marker, and some files never change.
 TEST(DamageSweepTest, NoDamageOfOneServerBreaksTheRule) {
     std::size_t run_count = 0;
     std::size_t met_count = 0;
     std::set<std::string_view> met_names;
-    const auto [first, last] = swept_seeds();
 
-    for (std::uint64_t seed = first; seed <= last; ++seed) {
+    for (const std::uint64_t seed : support::chosen_seeds(1)) {
         for (const SweptCase& one : chosen_cases(seed)) {
             const std::string text = scenario_of(one, seed);
             const RunReport report = test::run(text);

@@ -1,5 +1,5 @@
 // Builds clusters step by step while they run, in KRaft and in ZooKeeper mode.
-// GLASSLOG_SEEDS sets the number of random sequences.
+// GLASSLOG_SEEDS chooses the random sequences.
 
 #include "core/base/encoding/murmur2.hpp"
 #include "core/base/random.hpp"
@@ -8,12 +8,12 @@
 #include "core/trace/kinds/stage.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
+#include "tests/support/seeds.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <set>
 #include <string>
 #include <vector>
@@ -394,10 +394,9 @@ private:
 };
 
 TEST_P(WorkshopStepsTest, RandomClicksHoldAndTheSavedTextHasTheSameHash) {
-    const char* const wanted = std::getenv("GLASSLOG_SEEDS");
     const std::uint64_t replayed_seeds_max = 2;  // a replay doubles the time
-    const std::uint64_t seed_count = wanted == nullptr ? 4 : std::strtoull(wanted, nullptr, 10);
-    for (std::uint64_t seed = 1; seed <= seed_count; ++seed) {
+    const auto seeds = support::chosen_seeds(4);
+    for (const std::uint64_t seed : seeds) {
         Clicker clicker(seed);
         Bench bench(GetParam(),
                     clicker.may_lose_records() ? "" : "always acked-records-kept\n",
@@ -414,7 +413,7 @@ TEST_P(WorkshopStepsTest, RandomClicksHoldAndTheSavedTextHasTheSameHash) {
         expect_reported_logs(bench);
         const auto saved = parse_scenario(bench.text(), "saved");
         ASSERT_TRUE(saved.has_value()) << saved.error().text() << "\n" << bench.text();
-        if (seed > replayed_seeds_max) continue;
+        if (seed - seeds.front() >= replayed_seeds_max) continue;
         EXPECT_EQ(run_scenario(*saved, seed).hash, report.hash) << bench.text();
     }
 }
