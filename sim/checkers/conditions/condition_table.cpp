@@ -84,10 +84,10 @@ const TransactionalClient& writer_of(Asked c) {
     return c.run.history().transactions().clients().at(c.argument);
 }
 
+// Until the logs are read, every acknowledged record would count as lost.
 ProducerAudit audit_of(Asked c) {
     const History& history = c.run.history();
-    return history.producers().contains(c.argument) ? audit_producer(history, c.argument)
-                                                    : ProducerAudit{};
+    return history.is_audited() ? audit_producer(history, c.argument) : ProducerAudit{};
 }
 
 Answer table_key_count(Asked c) {

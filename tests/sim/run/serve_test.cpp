@@ -207,6 +207,12 @@ TEST(RunTest, AScenarioThatEndsTooEarlySaysWhatItWasWaitingFor) {
                 HasSubstr("the scenario ended before these steps were due"));
 }
 
+TEST(RunTest, NoRecordCountsAsLostBeforeTheLogsAreRead) {
+    const RunReport report =
+        run_scenario(scenario_of("when lost(p1) > 0 within 9s\nend at 2s\n"), 1);
+    EXPECT_THAT(report.verdict, HasSubstr("lost(p1) > 0, but the left side was 0"));
+}
+
 TEST(RunTest, AnOrderlyStopLosesNoRecord) {
     const RunReport report = run_scenario(scenario_of("always acked-records-kept\n"
                                                       "at 1s stop b1\n"
