@@ -6,8 +6,9 @@
 namespace glasslog::gui::staging {
 namespace {
 
-bool has_doomed_tiles(const StageLog& log) {
-    return std::ranges::count(log.tiles, TileState::doomed, &Tile::state) > 0;
+bool has_lost_tiles(const RowPlan& row) {
+    return std::ranges::any_of(row.log->tiles,
+                               [&](const Tile& tile) { return is_lost(tile, row); });
 }
 
 // Draws what there is to say about a broker beside its name. Returns its longest wording.
@@ -102,8 +103,8 @@ void draw_broker_header(const Canvas& canvas, const BrokerPlan& card) {
 void draw_square(const Canvas& canvas, const BrokerPlan& card, const RowPlan& square) {
     Look look = Look::framed(Color::wire, 1.3, Color::well, 5);
     Letters letters = type::label.centred();
-    if (square.log->has_fallen_behind() || has_doomed_tiles(*square.log)) {
-        letters.color = has_doomed_tiles(*square.log) ? Color::harm : Color::warning;
+    if (square.log->has_fallen_behind() || has_lost_tiles(square)) {
+        letters.color = has_lost_tiles(square) ? Color::harm : Color::warning;
         look = {letters.color, 1.3, Dash::dashed, Fill::solid, Color::card, 5};
     }
     Control control = replica_control(canvas, card, square, square.box);

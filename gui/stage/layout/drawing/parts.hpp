@@ -23,6 +23,9 @@ void draw_brokers(const Canvas& canvas);
 // Draws the well, the label and the tiles of a log.
 void draw_log(const Canvas& canvas, const BrokerPlan& card, const RowPlan& row);
 
+// True for a doomed tile whose record was confirmed. The others break no promise.
+bool is_lost(const Tile& tile, const RowPlan& row);
+
 // Draws the tiles of a log with their offsets, bookmarks and notes. Bookmarks keep their labels to
 // the right of `labels_left`.
 void draw_tiles(const Canvas& canvas,

@@ -52,6 +52,7 @@ private:
     void draw_stub() const;
     void draw_losses() const;
     void draw_remark() const;
+    void draw_earlier_losses(Box box, int pixels) const;
     void draw_unreadable_remark(Box box, const Letters& letters) const;
     void draw_copy_remark(const Flight& copy, Box box, const Letters& letters) const;
     void draw_empty_hint() const;
@@ -73,6 +74,7 @@ private:
     // What has been drawn so far.
     double end_x_;
     Box doomed_;
+    Box lost_;  // a part of doomed_
     Box missing_;
     Box selected_;
     Box unreadable_;
@@ -176,7 +178,9 @@ void TileRow::draw_one(const Tile& tile) {
         unreadable_ = joined(unreadable_, place);
     }
     if (tile.state == TileState::doomed) doomed_ = joined(doomed_, place);
-    const bool is_dimmed = !broker_.is_up() && tile.state != TileState::doomed;
+    const bool is_loss = is_lost(tile, row_);
+    if (is_loss) lost_ = joined(lost_, place);
+    const bool is_dimmed = !broker_.is_up() && !is_loss;
     if (is_dimmed || part < 1) scene_.fade(first, part * (is_dimmed ? 0.5 : 1));
     end_x_ = place.right();
     if (part < 1) return;
@@ -186,7 +190,8 @@ void TileRow::draw_one(const Tile& tile) {
                     : density_.style != RowStyle::shelf || tile.state != TileState::doomed;
     if (has_offset) draw_offset(tile.offset, place, is_arriving);
     if (is_arriving) return;
-    const std::string state = tile.state == TileState::doomed       ? tr_("existed only here")
+    const std::string state = is_loss                               ? tr_("existed only here")
+                              : tile.state == TileState::doomed     ? tr_("never confirmed here")
                               : tile.state == TileState::unreadable ? tr_("not readable yet")
                                                                     : std::string();
     add_tile_control({.id = "tile/" + path_ + std::to_string(tile.offset.value()),
@@ -247,22 +252,27 @@ Box TileRow::note_box() const {
 
 void TileRow::draw_losses() const {
     const Box places = doomed_.empty() ? missing_ : doomed_;
-    if (!doomed_.empty()) {
+    if (!lost_.empty()) {
         const double margin = density_.style == RowStyle::thin ? 1 : 2.5;
-        draw_frame(scene_, doomed_.grown(margin), Color::harm, 2.5, 6 + margin);
+        draw_frame(scene_, lost_.grown(margin), Color::harm, 2.5, 6 + margin);
     }
-    const std::string text = doomed_.empty() ? tr_("never arrived") : tr_("existed only here");
-    const std::string brief = doomed_.empty() ? tr_("lost") : tr_("only here");
+    std::string text = doomed_.empty() ? tr_("never arrived") : tr_("existed only here");
+    std::string brief = doomed_.empty() ? tr_("lost") : tr_("only here");
+    Letters letters{Color::harm, 14, Weight::bold};
+    if (!doomed_.empty() && lost_.empty()) {
+        text = tr_("never confirmed here");
+        brief = tr_("unconfirmed");
+        letters = {Color::text_soft, 14, Weight::medium};
+    }
     if (density_.style == RowStyle::shelf) {
-        const Letters letters{Color::harm, 14, Weight::bold, Align::centre};
         draw_fitting(scene_,
                      {places.center().x, places.bottom() + 14},
                      {text, brief},
-                     letters,
+                     letters.centred(),
                      places.width + 20);
         return;
     }
-    draw_note(scene_, note_box(), {text, brief}, {Color::harm, 14, Weight::bold});
+    draw_note(scene_, note_box(), {text, brief}, letters);
 }
 
 void TileRow::draw_unreadable_remark(Box box, const Letters& letters) const {
@@ -317,12 +327,30 @@ void TileRow::draw_empty_hint() const {
               letters);
 }
 
+// The tiles beside this badge are other records, which a bare count would seem to mean.
+void TileRow::draw_earlier_losses(Box box, int pixels) const {
+    const std::vector<LostRecord>& lost = row_.partition->lost;
+    const std::string words = tr_("%1 lost earlier", lost.size());
+    const Box text =
+        draw_note(scene_, box.adjusted(6, 0, -6, 0), {words}, {Color::harm, pixels, Weight::bold});
+    if (text.empty()) return;
+    const Box frame =
+        Box::around(text.center(), {text.width + 10, std::min(text.height + 6, box.height)});
+    draw_frame(scene_, frame, Color::harm, 2, 7);
+    canvas_.surface.add(canvas_.selecting({.id = "losses/" + log_.partition.text(),
+                                           .box = frame.adjusted(10, 0, 0, 0),
+                                           .name = words},
+                                          {Subject::Kind::record, lost.back().id}));
+}
+
 // A row has room for one remark, so the most important one wins.
 void TileRow::draw_remark() const {
     const Letters letters{Color::text_soft, density_.tile_pixels > 17 ? 16 : 14, Weight::medium};
     const Box box = note_box();
     const std::int64_t newer = log_.end.value() - std::llround(row_.first) - row_.place_count;
-    const std::size_t lost = row_.is_main ? row_.partition->lost.size() : 0;
+    // The newest tiles are underlined then, so any other remark would be read as their caption.
+    const bool has_caption = density_.style == RowStyle::beside && !annotation_.spans.empty() &&
+                             annotation_.spans.back().end == log_.end;
     const auto copy = std::ranges::find_if(canvas_.model.flights, [&](const Flight& flight) {
         return flight.kind == FlightKind::replicate && flight.to == broker_.id &&
                flight.record.partition == log_.partition;
@@ -334,20 +362,8 @@ void TileRow::draw_remark() const {
         draw_note(scene_, box, {tr_("%1 newer", newer) + " ›", "›"}, letters);
     } else if (!unreadable_.empty() && broker_.is_up()) {
         draw_unreadable_remark(box, letters);
-    } else if (lost > 0) {
-        const Box text = draw_note(scene_,
-                                   box.adjusted(6, 0, -6, 0),
-                                   {tr_("%1 lost", lost)},
-                                   {Color::harm, letters.pixels, Weight::bold});
-        if (text.empty()) return;
-        const Box frame =
-            Box::around(text.center(), {text.width + 10, std::min(text.height + 6, box.height)});
-        draw_frame(scene_, frame, Color::harm, 2, 7);
-        canvas_.surface.add(
-            canvas_.selecting({.id = "losses/" + log_.partition.text(),
-                               .box = frame.adjusted(10, 0, 0, 0),
-                               .name = tr_("%1 lost", lost)},
-                              {Subject::Kind::record, row_.partition->lost.back().id}));
+    } else if (row_.is_main && !row_.partition->lost.empty() && !has_caption) {
+        draw_earlier_losses(box, letters.pixels);
     } else if (!broker_.is_up() && !row_.is_main && density_.style == RowStyle::beside) {
         draw_note(scene_, box, {tr_("offline copy"), tr_("offline")}, letters);
     } else if (log_.is_new_copy && density_.style == RowStyle::beside) {
@@ -360,8 +376,7 @@ void TileRow::draw_remark() const {
         draw_note(scene_, box, {"‹ " + tr_("ends at offset %1", log_.end - 1), "‹"}, letters);
     } else if (log_.tiles.empty() && log_.end == log_.start && row_.is_large()) {
         draw_empty_hint();
-    } else if (density_.style == RowStyle::beside && !annotation_.spans.empty() &&
-               annotation_.spans.back().end == log_.end) {
+    } else if (has_caption) {
         const Caption& newest = annotation_.spans.back().caption;
         draw_note(scene_,
                   box,
@@ -397,6 +412,12 @@ void TileRow::draw() {
 }
 
 }  // namespace
+
+bool is_lost(const Tile& tile, const RowPlan& row) {
+    const RecordId id{row.partition->name, tile.offset, tile.epoch};
+    return tile.state == TileState::doomed &&
+           std::ranges::count(row.partition->lost, id, &LostRecord::id) > 0;
+}
 
 void draw_tiles(const Canvas& canvas,
                 const BrokerPlan& card,
