@@ -1,6 +1,7 @@
 #include "gui/app/lesson/lesson_screen.hpp"
 
 #include "gui/app/parts/plain_text.hpp"
+#include "gui/scene/lesson_layout.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -42,6 +43,7 @@ Expected<void, Phrase> LessonScreen::play(const std::string& scenario) {
     if (!opened)
         return Unexpected{phrase("This lesson cannot be played: %1", opened.error().text())};
     run_ = std::move(*opened);
+    previous_.reset();
     answers_.clear();
     save_sheet_.close();
     stage_.show(&run_->workshop(), run_->workshop().first_layer());
@@ -74,18 +76,31 @@ void LessonScreen::go_on() {
         if (const auto offer = answer()) report(play(run_->text_with(run_->head().offers[*offer])));
         return;
     }
-    const CourseEntry* const next = course_.after(without_twin_folder(name_));
-    next == nullptr ? navigator_.show(Tab::course) : navigator_.open_lesson(*next);
+    const CourseEntry* const next = next_entry();
+    if (next == nullptr) return navigator_.show(Tab::course);
+    const LessonPlace left = place();
+    navigator_.open_lesson(*next);
+    if (name_ != left.name) previous_ = left;
+}
+
+// A remote control has no other way to undo one press too many.
+void LessonScreen::go_back() {
+    const bool is_at_start =
+        run_->step() == 0 && !run_->is_between_stops() && run_->result() == nullptr;
+    if (!is_at_start || !previous_) return run_->go_back();
+    navigator_.return_to(*std::exchange(previous_, std::nullopt));
+}
+
+void LessonScreen::open_twin() {
+    const LessonPlace left = place();
+    report(open(std::string(twin_folder) + name_));
+    if (name_ != left.name) previous_ = left;
 }
 
 void LessonScreen::leave_for_workshop() {
-    const Narration* const narration = run_->workshop().narration();
-    const LessonPlace place{name_,
-                            run_->text(),
-                            run_->step(),
-                            narration == nullptr ? Bilingual() : narration->suggestion};
+    const LessonPlace left = place();
     stage_.show(nullptr, Layer::records);
-    navigator_.play_with(std::exchange(run_, nullptr)->take_workshop(), place);
+    navigator_.play_with(std::exchange(run_, nullptr)->take_workshop(), left);
 }
 
 // The QR code needs the whole screen to be scanned from the last row.
@@ -139,6 +154,7 @@ bool LessonScreen::key(Key key) {
         key == Key::backward || key == Key::left || (key == Key::up && is_presenting);
     const bool is_onward = key == Key::forward || key == Key::right || key == Key::space ||
                            key == Key::enter || (key == Key::down && is_presenting);
+    const bool is_over = run_->is_at_end() && !is_choosing_offer() && next_entry() == nullptr;
     if (key == Key::invite || (poll_.is_inviting() && (key == Key::escape || is_back || is_onward)))
         toggle_invitation();
     else if (key == Key::votes)
@@ -146,9 +162,11 @@ bool LessonScreen::key(Key key) {
     else if (key == Key::save)
         save();
     else if (is_back)
-        run_->go_back();
+        go_back();
     else if (is_onward && key != Key::enter && run_->is_at_end() && is_solved())
         navigator_.move_focus("save");  // One key too many must not discard the answer.
+    else if (is_onward && key != Key::enter && is_presenting && is_over)
+        navigator_.move_focus("continue");  // From the course, a remote control cannot return.
     else if (is_onward)
         go_on();
     else
@@ -157,6 +175,18 @@ bool LessonScreen::key(Key key) {
 }
 
 // --- what it says
+
+LessonPlace LessonScreen::place() const {
+    const Narration* const narration = run_->workshop().narration();
+    return {name_,
+            run_->text(),
+            run_->step(),
+            narration == nullptr ? Bilingual() : narration->suggestion};
+}
+
+const CourseEntry* LessonScreen::next_entry() const {
+    return course_.after(without_twin_folder(name_));
+}
 
 bool LessonScreen::is_choosing_offer() const {
     return run_->kind() == LessonKind::exercise && run_->result() != nullptr && !is_solved();
@@ -180,6 +210,16 @@ BandSentence LessonScreen::sentence(const Translator& tr) const {
     return {tr(narration->text),
             tr(narration->stressed),
             run_->has_new_harm() ? Color::band_harm : Color::key_4};
+}
+
+// After an attempt, the task is known, and what its setting does tells why it has not helped.
+std::string LessonScreen::advice(const Translator& tr) const {
+    if (const auto offer = run_->taken_offer()) {
+        const std::string meaning = run_->offer_meaning(*offer, tr);
+        if (!meaning.empty()) return choice_letter(*offer) + ": " + meaning;
+    }
+    return tr(Bilingual{run_->head().task, run_->head().task_pt}) + " " +
+           tr("Click a choice to see what it means.");
 }
 
 ClassBallot LessonScreen::ballot() const {
@@ -248,9 +288,7 @@ LessonBand LessonScreen::band(const Translator& tr) {
     LessonBand band{.sentence = sentence(tr), .commands = commands(tr)};
     band.is_outdated = run_->is_between_stops();
     band.sentence.explain = [this](const Subject& term) { stage_.view.selected = term; };
-    if (is_choosing_offer())
-        band.detail = tr(Bilingual{run_->head().task, run_->head().task_pt}) + " " +
-                      tr("Click a choice to see what it means.");
+    if (is_choosing_offer()) band.detail = advice(tr);
     if (is_solved()) band.detail = tr(run_->offer_name(*run_->taken_offer()));
     put_choices(band, tr);
     if (band.choices.empty()) put_aside(band, tr);
@@ -306,16 +344,14 @@ std::vector<LessonBand::Command> LessonScreen::commands(const Translator& tr) {
         if (run_->taken_offer()) return {onward, keep, again, explore};
         return {onward, again, explore};
     }
-    const CourseEntry* const next = course_.after(without_twin_folder(name_));
+    const CourseEntry* const next = next_entry();
     onward.text = next == nullptr     ? tr("Course")
                   : next->is_exercise ? tr("Next exercise")
                                       : tr("Next lesson");
     if (is_solved()) return {onward, keep, explore};
     explore.is_featured = true;
     if (!has_twin_) return {onward, explore, again};
-    const Command twin{"twin", Icon::branch, tr("Variant"), [this] {
-                           report(open(std::string(twin_folder) + name_));
-                       }};
+    const Command twin{"twin", Icon::branch, tr("Variant"), [this] { open_twin(); }};
     return {onward, explore, twin, again};
 }
 

@@ -55,15 +55,20 @@ private:
     Expected<void, Phrase> play(const std::string& scenario);
     void report(const Expected<void, Phrase>& outcome);
     void go_on();
+    void go_back();
+    void open_twin();
     void leave_for_workshop();
     void toggle_invitation();
     void save();
     std::string answer_text(std::size_t offer) const;
 
+    LessonPlace place() const;
+    const CourseEntry* next_entry() const;
     bool is_choosing_offer() const;
     bool is_solved() const;
     std::optional<std::size_t> answer() const;
     BandSentence sentence(const Translator& tr) const;
+    std::string advice(const Translator& tr) const;
     ClassBallot ballot() const;
     LessonHeader header(const Translator& tr);
     LessonBand band(const Translator& tr);
@@ -76,6 +81,7 @@ private:
     std::string name_;
     bool has_twin_ = false;
     std::unique_ptr<LessonRun> run_;
+    std::optional<LessonPlace> previous_;         // the end of the lesson that has led to this one
     std::map<std::string, std::size_t> answers_;  // by the English text of the question
     std::set<std::size_t> failed_offers_;
     StagePane stage_;

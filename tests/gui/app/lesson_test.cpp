@@ -295,6 +295,62 @@ TEST_F(LessonScreenTest, AnOfferRunsWithTheChangesOfTheExerciseItself) {
     EXPECT_THAT(platform_.saved, Not(ContainsRegex("change +p1 acks=1")));
 }
 
+TEST_F(LessonScreenTest, AfterAWrongAnswerItsMeaningReplacesTheTask) {
+    open("task \"Keep it.\"\noffer orders partitions 2\n" + power_failure);
+
+    for (const char* id : {"stop/3", "choice/0", "continue", "stop/3"})
+        press_and_rest(id);
+
+    EXPECT_THAT(control("sentence")->name, HasSubstr("It still fails"));
+    EXPECT_THAT(control("detail")->name, HasSubstr("A: Into how many parts"));
+}
+
+TEST_F(LessonScreenTest, GoingBackFromTheFirstStepReturnsToTheLessonThatWasLeft) {
+    platform_.entries[1].is_staged = true;
+    platform_.texts["what-is-a-log"] = two_wages;
+    open(power_failure);
+    press_and_rest("stop/2");
+    key(Key::forward);
+    ASSERT_TRUE(rest());
+    ASSERT_EQ(app_.frame().lesson, "what-is-a-log");
+
+    key(Key::backward);
+    ASSERT_TRUE(rest());
+
+    EXPECT_EQ(app_.frame().lesson, "restaurant");
+    EXPECT_EQ(control("sentence")->name, "The power has failed.");
+}
+
+TEST_F(LessonScreenTest, APresentationStaysAtTheEndOfTheLastLesson) {
+    platform_.entries.resize(1);
+    open(power_failure);
+    press("present");
+    press_and_rest("stop/2");
+
+    key(Key::forward);
+
+    EXPECT_EQ(app_.frame().screen, ScreenKind::lesson);
+}
+
+TEST_F(LessonScreenTest, TheWorkshopDoesNotCallRecordsLostThatWereSentAgain) {
+    platform_.entries.push_back({.name = "acks", .is_staged = true});
+    app_.open_lesson("acks", 5);
+    ASSERT_TRUE(rest());
+
+    press("play-with");
+    play(Duration::seconds(3));
+
+    EXPECT_THAT(words(), HasSubstr("3 were sent again"));
+    EXPECT_THAT(words(), ContainsRegex("leo (never confirmed|unconfirmed)"));
+    EXPECT_THAT(words(), Not(HasSubstr("only here")));
+    EXPECT_EQ(control("losses/orders-0"), nullptr);
+
+    press("send/shop");
+    play(Duration::seconds(5));
+
+    EXPECT_THAT(words(), HasSubstr("3 lost earlier"));
+}
+
 TEST_F(LessonScreenTest, AnOfferSaysWhatItsSettingMeans) {
     open("task \"Keep it.\"\noffer orders flush.messages=1\noffer orders partitions 2\n" +
          power_failure);
