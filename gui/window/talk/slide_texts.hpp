@@ -11,7 +11,7 @@ namespace glasslog::gui::talk {
 
 Slide stop_slide(const Narration& narration, const sim::Block& block, const Translator& tr);
 
-// The notes explain the result. An unsolved exercise has its offers as a quiz instead.
+// The notes explain the result. An unsolved exercise has its task there, and its offers as a quiz.
 Slide result_slide(const LessonRun& run, const LessonRun::Result& result, const Translator& tr);
 
 // Shows the cluster of a workshop before anything happens to it.

@@ -205,7 +205,14 @@ Expected<std::string, Phrase> Rehearsal::right_offers(const Meter& meter) const 
 Outcome Rehearsal::add_result(const Meter& meter) {
     const LessonRun::Result result = TRY(judge(lesson_, meter));
     Slide slide = result_slide(lesson_, result, tr_);
-    if (slide.quiz) slide.quiz->solution.insert(0, TRY(right_offers(meter)));
+    if (slide.quiz) {
+        const std::string offers = TRY(right_offers(meter));
+        std::string& solution = slide.quiz->solution;
+        solution.insert(0, offers);
+        if (!solution.empty())
+            slide.notes.push_back(offers.empty() ? solution
+                                                 : tr_("The right answer is %1", solution));
+    }
     slide.stage = slides_.empty() ? picture() : slides_.back().stage;
     slides_.push_back(std::move(slide));
     return {};

@@ -269,7 +269,7 @@ TEST_F(TalkTest, TheSlideOfASettingSaysWhatItMeans) {
                 AllOf(HasSubstr("retention.ms=5000"), HasSubstr("A segment is deleted")));
 }
 
-TEST_F(TalkTest, ATwinEndsWithItsVerdictAndOnlyAnExerciseKeepsTheReasonSecret) {
+TEST_F(TalkTest, ATwinAndAnExerciseEndWithTheirVerdictAndHaveTheReasonInTheNotes) {
     const std::string failing =
         std::string("about \"Too few.\"\n") + tea_lesson + "expect acked(shop) == 3\n";
 
@@ -279,7 +279,7 @@ TEST_F(TalkTest, ATwinEndsWithItsVerdictAndOnlyAnExerciseKeepsTheReasonSecret) {
 
     EXPECT_THAT(twin.sentence, HasSubstr("It fails: "));
     EXPECT_THAT(twin.notes, Contains("Too few."));
-    EXPECT_THAT(exercise.notes, ElementsAre("Mend it."));
+    EXPECT_THAT(exercise.notes, ElementsAre("Mend it.", "Too few."));
 }
 
 TEST_F(TalkTest, AStopThatNeverComesIsNotLeftOutInSilence) {
@@ -344,6 +344,8 @@ TEST_F(TalkTest, TheKeyOfAnExerciseNamesTheOfferThatSolvesIt) {
                         .toStdString()});
 
     EXPECT_THAT(printed_words(run), HasSubstr("\n1\nC: orders: replicas 1 → 3. Only replicas"));
+    EXPECT_THAT(run.slides.back().notes.back(),
+                HasSubstr("The right answer is C: orders: replicas 1 → 3. Only"));
 }
 
 // The course test checks the pictures.
