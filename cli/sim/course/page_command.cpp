@@ -1,5 +1,6 @@
 // glasslog sim course page: writes lessons and exercises into one HTML file that plays them.
 
+#include "cli/common/messages.hpp"
 #include "cli/sim/course/course.hpp"
 #include "core/base/text/json.hpp"
 
@@ -78,9 +79,28 @@ Expected<std::vector<Lesson>, InputError> lessons_of(const std::string& argument
     return std::vector{std::move(lesson)};
 }
 
+bool is_exercise(const sim::Scenario& scenario) {
+    return !scenario.offers.empty() || !scenario.task.empty();
+}
+
 const char* kind_of(const sim::Scenario& scenario) {
-    if (!scenario.offers.empty() || !scenario.task.empty()) return "exercise";
+    if (is_exercise(scenario)) return "exercise";
     return scenario.twin_of.empty() ? "lesson" : "twin";
+}
+
+// Returns "3 lessons, 3 variants, 1 exercise". A teacher knows a twin by its button, Variant.
+std::string contents_of(const std::vector<Entry>& entries) {
+    std::uint64_t lessons = 0;
+    std::uint64_t twins = 0;
+    std::uint64_t exercises = 0;
+    for (const Entry& entry : entries) {
+        const sim::Scenario& scenario = entry.lesson.scenario;
+        ++(is_exercise(scenario) ? exercises : scenario.twin_of.empty() ? lessons : twins);
+    }
+    return fmt::format("{}, {}, {}",
+                       counted(lessons, "lesson"),
+                       counted(twins, "variant"),
+                       counted(exercises, "exercise"));
 }
 
 std::string entry_json(const Entry& entry) {
@@ -161,10 +181,9 @@ ExitCode write_page(const PageFlags& flags) {
         return complain("sim course page", fmt::format("--out: {}", written.error().text()));
     const bool is_piped = flags.out == "-";
     fmt::print(is_piped ? stderr : stdout,
-               "wrote {}: {} scenario{}, {} bytes\n",
+               "wrote {}: {}, {} bytes\n",
                is_piped ? "standard output" : flags.out,
-               entries->size(),
-               entries->size() == 1 ? "" : "s",
+               contents_of(*entries),
                page->size());
     if (page->size() > page_bytes_goal) {
         fmt::print(

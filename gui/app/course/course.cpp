@@ -71,6 +71,13 @@ std::vector<const CourseEntry*> Course::in_part(int number) const {
     return found;
 }
 
+bool Course::is_selection() const {
+    for (int number = 1; number <= std::ssize(course_parts()); ++number) {
+        if (in_part(number).empty()) return true;
+    }
+    return std::ranges::count(in_part(1), 1, &CourseEntry::position) == 0;
+}
+
 std::vector<const CourseEntry*> Course::search(const std::string& query) const {
     const std::vector<std::string> words = split(folded_for_search(query), ' ');
     std::vector<const CourseEntry*> found;

@@ -46,6 +46,9 @@ public:
 
     std::vector<const CourseEntry*> in_part(int number) const;
 
+    // True if a teacher has chosen some lessons: a part has none, or the very first is missing.
+    bool is_selection() const;
+
     // Returns the entries that have all words of the query in their name, title, description or
     // part, in either language. Case and accents do not matter.
     std::vector<const CourseEntry*> search(const std::string& query) const;

@@ -55,7 +55,8 @@ std::string count_of_entries(std::size_t count, bool are_exercises, const Transl
 
 double CourseList::lay_out(Surface& surface, Box box) {
     box.y = add_heading(surface, box);
-    if (query_.empty()) return add_parts(surface, box);
+    if (query_.empty())
+        return course_.is_selection() ? add_selection(surface, box) : add_parts(surface, box);
     Entries found;
     for (const std::string& name : found_) {
         if (const CourseEntry* const entry = course_.find(name)) found.push_back(entry);
@@ -117,23 +118,27 @@ double CourseList::add_heading(Surface& surface, Box box) {
     return field.bottom() + 17;
 }
 
+double CourseList::add_selection(Surface& surface, Box box) {
+    Entries all;
+    for (const CourseEntry& entry : course_.entries())
+        all.push_back(&entry);
+    return add_lessons(surface, box, all);
+}
+
 double CourseList::add_parts(Surface& surface, Box box) {
     const CardColumns columns(box, part_card.width);
     box.y = add_lessons(surface, box, course_.in_part(no_part));
-    if (!course_.in_part(1).empty()) box.y = add_first_hour(surface, box, columns.width);
+    box.y = add_first_hour(surface, box, columns.width);
 
-    // A page that a teacher has made may have only a few lessons.
-    std::vector<int> numbers;
-    for (int number = 2; number <= std::ssize(course_parts()); ++number) {
-        if (!course_.in_part(number).empty()) numbers.push_back(number);
-    }
-    for (std::size_t first = 0; first < numbers.size(); first += columns.count) {
-        const auto row =
-            std::span(numbers).subspan(first, std::min(columns.count, numbers.size() - first));
-        for (std::size_t i = 0; i < row.size(); ++i)
-            add_part(surface, {columns.x_of(i), box.y, columns.width, part_card.height}, row[i]);
+    const auto last = int(course_parts().size());
+    for (int first = 2; first <= last; first += int(columns.count)) {
+        const int end = std::min(first + int(columns.count), last + 1);
+        for (int number = first; number < end; ++number) {
+            const double x = columns.x_of(std::size_t(number - first));
+            add_part(surface, {x, box.y, columns.width, part_card.height}, number);
+        }
         box.y += part_card.height + course_gap;
-        if (open_part_ && std::ranges::count(row, *open_part_) > 0)
+        if (open_part_ && *open_part_ >= first && *open_part_ < end)
             box.y = add_lessons(surface, box, course_.in_part(*open_part_)) + course_gap;
     }
     return box.y;

@@ -1,7 +1,7 @@
 #pragma once
 
 // The course below the restaurant: a teacher's own lessons, the path of the first hour, a card for
-// each part that has lessons, the lessons of the open part, and a search.
+// each part, the lessons of the open part, and a search. A teacher's selection is a plain list.
 
 #include "gui/app/course/course.hpp"
 #include "gui/app/parts/screen.hpp"
@@ -23,6 +23,7 @@ private:
     using Entries = std::vector<const CourseEntry*>;
 
     double add_heading(Surface& surface, Box box);
+    double add_selection(Surface& surface, Box box);
     double add_parts(Surface& surface, Box box);
     double add_first_hour(Surface& surface, Box box, double card_width);
     void add_part(Surface& surface, Box box, int number);

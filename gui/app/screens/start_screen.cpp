@@ -112,10 +112,11 @@ double StartScreen::add_first_steps(Surface& surface, Box box) {
     Box button{box.x, box.y, is_row ? headline_width : box.width, 48};
     if (const CourseEntry* const next = course_.first_unfinished()) {
         const bool is_first = next == &course_.entries().front();
-        const std::string text = is_first && next->part == 1 ? tr("Begin the first hour")
-                                 : is_first                  ? tr("Begin")
-                                 : next->is_exercise         ? tr("Next exercise")
-                                                             : tr("Next lesson");
+        const bool is_first_hour = next->part == 1 && !course_.is_selection();
+        const std::string text = is_first && is_first_hour ? tr("Begin the first hour")
+                                 : is_first                ? tr("Begin")
+                                 : next->is_exercise       ? tr("Next exercise")
+                                                           : tr("Next lesson");
         const std::string minutes =
             is_first || next->minutes == 0 ? "" : "  ·  " + tr("%1 min", next->minutes);
         add_button(surface,

@@ -14,6 +14,13 @@ namespace glasslog::gui {
 
 class RecordingPlatform final : public Platform {
 public:
+    // A course with an empty part would count as a teacher's selection.
+    RecordingPlatform() {
+        for (const int part : {2, 3, 4, 6, 7, 8, 9, 10, 11, 12, 13})
+            entries.insert(entries.end() - 1,
+                           {"part-" + std::to_string(part), {"More", ""}, {}, part, 1});
+    }
+
     std::string load(const std::string& key) override { return stored[key]; }
 
     void store(const std::string& key, const std::string& value) override { stored[key] = value; }

@@ -31,15 +31,18 @@ TEST_F(AppTest, TheSearchIgnoresCaseAccentsAndTheLanguage) {
     EXPECT_THAT(words(), HasSubstr("No lesson has these words"));
 }
 
-TEST_F(AppTest, APartWithoutLessonsHasNoCard) {
-    EXPECT_NE(control("part/5"), nullptr);
-    EXPECT_EQ(control("part/4"), nullptr);
+TEST_F(AppTest, ATeachersSelectionIsAListInItsOwnOrder) {
+    EXPECT_THAT(words(), HasSubstr("Begin the first hour"));
 
-    std::erase_if(platform_.entries, [](const CourseEntry& entry) { return entry.part == 1; });
-    press("part/5");
+    platform_.entries = {platform_.entries[1], platform_.entries.back(), platform_.entries[2]};
+    app_.resize({400, 768});
+    play(frame_time);
 
-    EXPECT_EQ(control("part/1"), nullptr);
     EXPECT_THAT(words(), Not(HasSubstr("first hour")));
+    EXPECT_EQ(control("part/5"), nullptr);
+    ASSERT_NE(control("lesson/what-is-a-log"), nullptr);
+    EXPECT_LT(control("lesson/what-is-a-log")->box.y, control("lesson/one-copy")->box.y);
+    EXPECT_LT(control("lesson/one-copy")->box.y, control("lesson/leader-crash")->box.y);
 }
 
 TEST_F(AppTest, ATeachersOwnLessonStandsAboveTheParts) {

@@ -172,7 +172,7 @@ def test_page_reports_the_size_and_warns_about_a_large_page(sim, tmp_path):
     done = page_of(sim, "acks", template="@SCENARIOS@" + " " * 5_000_000, out="out")
 
     size = (tmp_path / "out").stat().st_size
-    assert done.stdout == f"wrote out: 2 scenarios, {size} bytes\n"
+    assert done.stdout == f"wrote out: 1 lesson, 1 variant, 0 exercises, {size} bytes\n"
     assert "larger than 5000000 bytes" in done.stderr
 
 
