@@ -124,8 +124,7 @@ private:
     }
 
     LeaderEpoch epoch_of(const protocol::BatchView& batch, Offset base) const {
-        if (log_.seal && batch.leader_epoch() != no_leader_epoch &&
-            base < log_.seal->seal.synced_end) {
+        if (log_.seal && base < log_.seal->seal.synced_end) {
             if (const auto sealed = log_.seal->seal.epochs.epoch_at(base)) return *sealed;
         }
         return batch.leader_epoch();
@@ -139,6 +138,9 @@ private:
                                   *base,
                                   *base + batch.last_offset_delta() + 1,
                                   epoch_of(batch, *base)};
+        // No leader has appended this batch, so a corrected header would not make it the right one.
+        if (batch.leader_epoch() == no_leader_epoch && taken.epoch != no_leader_epoch)
+            return skip("no leader epoch, as in a file of glasslog backup");
         if (*base > next_ && !plan_.has_gaps)
             survey_.flaws.push_back(
                 {next_, *base, fmt::format("missing before byte {}", position_)});

@@ -106,7 +106,8 @@ ExitCode print_verify_report(const VerifyReport& report, const VerifyFlags& flag
     if (damaged > 0 && has_read_files) {
         fmt::print(
             "A node repairs small files by itself, and records from other replicas. If no "
-            "replica\nhas them, restore a backup, or see --accept-loss.\n");
+            "replica\nhas them, see --accept-loss, which can also take them from a file-system "
+            "backup.\nThe files of glasslog backup are not segments; do not copy them here.\n");
     } else if (report.do_replicas_differ) {
         fmt::print(
             "A replica that differs is not repaired by itself. Stop its node, move the folder of "

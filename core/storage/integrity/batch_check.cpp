@@ -18,8 +18,9 @@ std::optional<std::string> BatchCheck::accept(const protocol::BatchView& batch,
     const std::optional<LeaderEpoch> epoch = witnesses.epochs == nullptr
                                                  ? std::nullopt
                                                  : witnesses.epochs->epoch_at(batch.last_offset());
-    // Batches from before Kafka 0.11 have no epoch.
-    if (epoch && batch.leader_epoch() != *epoch && batch.leader_epoch() != no_leader_epoch)
+    // A batch without an epoch is no exception. Those of `glasslog backup` have none, and would
+    // pass for the batches of any log if somebody put their file in the place of a segment.
+    if (epoch && batch.leader_epoch() != *epoch)
         return fmt::format("the leader epoch {} should be {}", batch.leader_epoch(), *epoch);
     next_ = batch.next_offset();
     return std::nullopt;

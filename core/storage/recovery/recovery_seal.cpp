@@ -326,8 +326,7 @@ std::optional<std::string> RecoveryJob::check_unprotected(const ScannedBatch& ba
         !has_seal_ && !plan_.open.is_foreign && result_->epochs.epoch_at(facts.last_offset) < epoch;
     after_rise_.reset();
     if (is_unwitnessed) after_rise_ = {epoch, batch.position, facts.base_offset};
-    if (!has_seal_ || epoch == no_leader_epoch || facts.last_offset < plan_.open.log_start)
-        return std::nullopt;
+    if (!has_seal_ || facts.last_offset < plan_.open.log_start) return std::nullopt;
     const LeaderEpoch sealed =
         file_.seal.epochs.epoch_at(facts.last_offset).value_or(no_leader_epoch);
     if (unconfirmed_ && unconfirmed_->epoch != epoch) return "the leader epochs are out of order";

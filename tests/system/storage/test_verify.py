@@ -234,6 +234,62 @@ def test_the_steps_for_a_batch_that_no_replica_has_lose_only_that_batch(cluster,
         glasslog("verify", nodes.node(number).data / "orders-0")
 
 
+def test_a_file_system_backup_supplies_a_batch_that_no_replica_has(cluster, glasslog, tmp_path):
+    """Follows "When a file is damaged" in docs/how-to/manage-disks.md. The backup lacks the newest record."""
+    nodes = damaged_cluster(cluster, {})
+    backup = shutil.copytree(nodes.node(2).data / "orders-0", tmp_path / "backup/orders-0")
+    nodes.run("produce", "orders", input=f"{COUNT}\n")
+    for one in nodes.nodes:
+        flip(one.data / f"orders-0/{FIRST}.log", position_of(backup, 3) + 100)
+    nodes.run("verify", "orders", code=1)
+    node = nodes.node(1).stop()
+
+    done = accept_loss(glasslog, node, *copies_of_others(nodes, node, tmp_path), backup)
+    node.start()
+
+    assert (ranges(done, "lost"), ranges(done, "kept")) == ([], [(3, 3)])
+    eventually(lambda: nodes.run("status", code=None).returncode == 0, "the others are not repaired", 60)
+    eventually(lambda: nodes.run("verify", "orders", code=None).returncode == 0, "the replicas differ", 30)
+    assert numbers(nodes) == list(range(COUNT + 1))
+
+
+def replace_the_segment_by_a_file_of_a_backup(nodes, node, place, source):
+    """The file is that of the topic `source`, and lacks the last records. Leaves `node` stopped."""
+    lines = [f"{number:02}\n" for number in range(COUNT)]
+    nodes.run("produce", "orders", input="".join(lines[:20]))
+    nodes.run("topic", "create", "other")
+    nodes.run("produce", "other", input="99\n" * 20)
+    nodes.run("backup", place / "backup")
+    nodes.run("produce", "orders", input="".join(lines[20:]))
+    shutil.copy(place / f"backup/topics/{source}/0.log", node.stop().data / f"orders-0/{FIRST}.log")
+
+
+@pytest.mark.parametrize("source", ["orders", "other"])
+def test_a_file_of_a_backup_in_place_of_a_segment_is_replaced_and_not_served(cluster, tmp_path, source):
+    nodes = cluster(3)
+    nodes.run("topic", "create", "orders", "--replica-assignment", "1:2:3")
+    node = nodes.node(1)
+    replace_the_segment_by_a_file_of_a_backup(nodes, node, tmp_path, source)
+
+    node.start()
+    eventually(lambda: nodes.run("elect", "orders", code=None) and nodes.topic("orders")[0][1] == 1, "1 does not lead")
+
+    assert numbers(nodes) == list(range(COUNT))
+    nodes.run("verify", "orders")
+    assert "the leader epoch -1 should be" in node.log()
+
+
+def test_a_file_of_a_backup_is_not_accepted_as_the_segment_of_a_sole_replica(cluster, glasslog, tmp_path):
+    node = cluster()
+    node.run("topic", "create", "orders")
+    replace_the_segment_by_a_file_of_a_backup(node, node, tmp_path, "orders")
+
+    assert "no leader epoch" in glasslog("verify", node.data, code=1).stdout
+    node.start().logged("the leader epoch -1 should be 0.*cannot be read")
+    assert "is repaired:" not in node.log()
+    assert ranges(accept_loss(glasslog, node.stop(), "--force"), "kept") == []
+
+
 def test_records_are_not_given_up_on_the_word_of_a_node(stopped, glasslog):
     """A node refuses the intact batches behind a wrong length as it refuses damaged ones."""
     flip(stopped.data / f"orders-0/{FIRST}.log", 100)
