@@ -305,7 +305,7 @@ private:
         const bool has_partition = !flags_.partition.has_value() ||
                                    topic->partitions.contains(PartitionIndex{*flags_.partition});
         if (has_partition) {
-            warn_of_outages(*topic);
+            warn_of_outages(*topic, partitions_in_outage());
             return {};
         }
         return Unexpected{
@@ -315,9 +315,19 @@ private:
                                         counted(topic->partitions.size(), "partition")))};
     }
 
+    std::set<PartitionIndex> partitions_in_outage() {
+        std::set<PartitionIndex> found;
+        const client::TopicView* const topic = producer_.cluster().view().find_topic(flags_.topic);
+        if (topic == nullptr) return found;
+        for (const auto& [index, partition] : topic->partitions) {
+            if (producer_.cluster().outage_of({topic->name, index})) found.insert(index);
+        }
+        return found;
+    }
+
     // Records wait for a leader until the delivery timeout, which is long.
-    void warn_of_outages(const client::TopicView& topic) {
-        for (const auto& [index, partition] : topic.partitions) {
+    void warn_of_outages(const client::TopicView& topic, const std::set<PartitionIndex>& suspects) {
+        for (const PartitionIndex index : suspects) {
             const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;
             const auto outage = producer_.cluster().outage_of({topic.name, index});
             if (!is_used || !outage || !warned_.insert(index).second) continue;
@@ -330,24 +340,28 @@ private:
     }
 
     // The producer retries silently. If records wait for a whole interval and no record is
-    // acknowledged, this prints the likely reason.
+    // acknowledged, this prints the likely reason. An outage must last as long, because a request
+    // that times out also closes the connection to a leader that only waits for its followers.
     void check_for_stall_later() {
         const runtime::Runtime runtime = session_.runtime();
-        const auto check = [this, before = producer_.counters()] {
+        const auto check = [this, before = producer_.counters(), earlier = partitions_in_outage()] {
             throttle_notice_.check("produce", producer_.cluster());
             const bool was_waiting = before.record_count > before.acked_count + before.failed_count;
+            std::set<PartitionIndex> suspects = partitions_in_outage();
+            std::erase_if(suspects, [&](PartitionIndex one) { return !earlier.contains(one); });
             if (was_waiting && producer_.counters().acked_count == before.acked_count)
-                producer_.cluster().refresh([this](const auto&) { explain_stall(); });
+                producer_.cluster().refresh(
+                    [this, suspects](const auto&) { explain_stall(suspects); });
             check_for_stall_later();
         };
         stall_timer_ =
             runtime.executor.at(runtime.clock.now() + config_.linger + stall_check_interval, check);
     }
 
-    void explain_stall() {
+    void explain_stall(const std::set<PartitionIndex>& suspects) {
         const client::TopicView* const topic = producer_.cluster().view().find_topic(flags_.topic);
         if (topic == nullptr) return;
-        warn_of_outages(*topic);
+        warn_of_outages(*topic, suspects);
         if (config_.acks != client::Acks::all) return;
         for (const auto& [index, partition] : topic->partitions) {
             const bool is_used = !flags_.partition || PartitionIndex{*flags_.partition} == index;

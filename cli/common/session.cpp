@@ -85,7 +85,8 @@ std::string advice(const std::string& command,
         return "see the quotas with: glasslog config describe --client ID";
     if (error.cause == client::Cause::timed_out) {
         if (command == "produce") {
-            return "restart the nodes that are down, or allow more time with --delivery-timeout MS";
+            return "find the cause with glasslog status, or allow more time with "
+                   "--delivery-timeout MS";
         }
         return "allow more time with --request-timeout MS";
     }

@@ -55,3 +55,15 @@ def test_a_command_waits_as_long_for_a_leader_as_it_is_told(pair, terminal):
     pair.node(2).launch()
 
     assert "LATEST" in offsets.ends(0)
+
+
+def test_a_leader_that_waits_for_a_follower_is_not_said_to_be_down(pair):
+    """Each request that times out closes the connection to the leader for a moment."""
+    pair.run("topic", "create", "orders", "--replica-assignment", "1:2")
+    pair.wait_until_in_sync("orders")
+    pair.node(2).pause()
+
+    said = pair.node(1).run("produce", "orders", "--request-timeout", "1980", "--delivery-timeout", "5000",
+                            input="waits\n", code=1).stderr
+
+    assert "does not respond" not in said and "nodes that are down" not in said
