@@ -218,7 +218,7 @@ void diagnose_directories(const client::operations::InspectedBroker& broker,
                 {true,
                  "StorageOffline",
                  fmt::format("broker {}: the log directory {} has failed", id, directory.log_dir),
-                 "repair or replace its disk, and restart the broker"});
+                 "repair its disk, or replace and format it; then restart the broker"});
         } else if (directory.total_bytes > 0 &&
                    directory.usable_bytes < directory.total_bytes / 10 && !is_full) {
             found.push_back({false,
@@ -335,7 +335,7 @@ void diagnose_partitions(const Inspection& now, const Outages& outages, StatusFi
                      counted(short_of_replicas.size(), "partition")),
          std::ranges::includes(now.missing_brokers(), behind)
              ? "they catch up when their broker is back"
-             : "if this lasts, check that broker's disk, network and replication throttle"});
+             : "if this lasts, check that broker's log, disk, network and replication throttle"});
 }
 
 // A few surplus replicas are normal, because each topic is placed on its own.

@@ -123,6 +123,24 @@ def test_a_directory_that_is_emptied_has_failed(nodes):
     assert ask(follower, Connection.high_watermark, "orders", 0) == 150
 
 
+def test_a_failed_disk_is_replaced_and_its_replica_is_copied_again(nodes):
+    _, leader, follower = nodes
+    move(leader, "b")
+    shutil.rmtree(leader.scratch / "b")
+    leader.logged("log directory .*b has failed")
+    assert "replace and format it" in follower.run("status", code=1).stdout
+    produce(follower, 50)
+
+    leader.stop()
+    (leader.scratch / "b").mkdir()
+    leader.format("--ignore-formatted", "--cluster-id", CLUSTER_ID)
+    serve(leader)
+
+    eventually(lambda: follower.run("status", code=None).returncode == 0, "the replica is not in sync")
+    follower.run("verify", "orders")
+    assert sorted(ask(follower, Connection.metadata).topics["orders"].partitions[0][4]) == [1, 2]
+
+
 @pytest.mark.quick
 def test_the_error_for_a_new_disk_names_the_command_that_adds_it(cluster, glasslog):
     node = new_node(cluster, {}, "a")
