@@ -189,7 +189,10 @@ void add_user_command(CLI::App& app, Action& action) {
         "  glasslog user list");
     add_user_subcommand(*user, "add", "Add a user, or change the password", action);
     add_user_subcommand(*user, "list", "List the users", action);
-    add_user_subcommand(*user, "remove", "Remove a user; open connections and ACLs stay", action);
+    add_user_subcommand(*user,
+                        "remove",
+                        "Remove a user and close its connections; its ACLs stay",
+                        action);
 }
 
 }  // namespace glasslog::cli
