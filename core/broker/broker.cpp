@@ -555,8 +555,8 @@ private:
     void report_failed(const Uuid& directory) {
         if (places_->have_all_failed()) {
             return lose({.subject = settings::log_dirs.key,
-                         .detail = "all directories have failed; repair or replace their disks, "
-                                   "then restart the broker"});
+                         .detail = "all directories have failed; repair their disks, or replace "
+                                   "and format them; then restart the broker"});
         }
         const metadata::ImagePtr now = image();
         const metadata::Broker* const self = now->find_broker(config_.node_id);

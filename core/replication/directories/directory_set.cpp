@@ -281,7 +281,7 @@ void DirectorySet::fail(std::size_t directory, const IoError& error) {
                trace::LogLevel::error,
                "replication",
                fmt::format("log directory {} has failed, and its replicas are offline: {}; "
-                           "repair or replace it, then restart the broker",
+                           "repair its disk, or replace and format it; then restart the broker",
                            paths_[directory],
                            error.text()));
     for (const auto& [reactor, failed] : subscribers_)
