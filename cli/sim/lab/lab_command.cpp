@@ -207,10 +207,15 @@ std::string brevity_text(const LabReport& report) {
         out += fmt::format("No run of up to {} fails. ", counted(unsigned(depth), "step"));
     if (report.coverage.has_too_many_states)
         return out + "To search deeper, leave out a fault with --without.\n";
+    // The states multiply with each step, and faster in a quorum, so little more is within reach.
+    const int reach = std::max(report.coverage.depth + (report.arena == lab::Arena::quorum ? 1 : 2),
+                               default_lab_depth(report.arena, report.setup.nodes));
+    const int needed = static_cast<int>(report.story->steps.size()) - 1;
     return out + fmt::format(
-                     "Look for the shortest with --depth {};\n"
+                     "Look for {} with --depth {};\n"
                      "each further step takes several times as long.\n",
-                     report.story->steps.size() - 1);
+                     needed <= reach ? "the shortest" : "a shorter one",
+                     std::min(needed, reach));
 }
 
 std::string story_text(const LabReport& report, const LabFlags& flags) {
@@ -503,6 +508,7 @@ void add_lab_command(CLI::App& sim, Action& action) {
         "  glasslog sim lab mine.cpp\n"
         "  glasslog sim lab mine.cpp --without power-loss --depth 7 --runs 50000\n"
         "  glasslog sim lab votes.cpp --new-vote\n"
+        "  glasslog-gui mine.trace --stop 4 --press only-logs --export step4.svg\n"
         "Exit codes: 0 all properties hold, 1 one is violated, 2 the file does not\n"
         "compile, crashes or loops, 3 its answers vary, 4 no election was held.");
     command->callback([flags, &action] { action = [flags] { return run_lab(*flags); }; });
