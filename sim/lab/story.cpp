@@ -153,19 +153,37 @@ private:
     std::set<std::pair<int, std::string>> mentioned_;
 };
 
-// Says where the picture has the first committed record that the leader lacks.
-std::string place_of_loss(Arena arena, const Cluster& cluster, const RecordKey& key) {
+// The picture has no mark for a replica that is eligible.
+std::string eligibility_sentence(Arena arena, const Cluster& cluster) {
+    std::vector<std::string> names;
+    for (const Replica& replica : cluster.replicas) {
+        if (replica.is_eligible) names.push_back(name_of(arena, replica.id));
+    }
+    if (names.empty()) return {};
+    return fmt::format(" {} {} eligible.", joined(names), names.size() == 1 ? "is" : "are");
+}
+
+// Rings the first committed record that the leader lacks, and returns words that say where it is.
+// The picture goes by the new leader's high watermark, so it may not draw that record as committed.
+std::string show_loss(Stage& stage, Arena arena, const Cluster& cluster, const RecordKey& key) {
     const Log& log = cluster.replica(cluster.leader).log;
     const Record& lost = *std::ranges::find_if(cluster.committed, [&](const Record& record) {
         return !log.contains(record);
     });
     const int offset = key.offset_of(lost);
-    const std::string place = fmt::format(" at the offset {}", offset);
-    if (offset >= log.size()) return place;
-    return fmt::format("{}; {} has {} there",
-                       place,
-                       name_of(arena, cluster.leader),
-                       name_of(log[offset]));
+    std::string place = fmt::format(" at the offset {}", offset);
+    if (offset < log.size())
+        place +=
+            fmt::format("; {} has {} there", name_of(arena, cluster.leader), name_of(log[offset]));
+    std::vector<NodeId> holders;
+    for (const Replica& replica : cluster.replicas) {
+        if (replica.log.contains(lost)) holders.emplace_back(replica.id);
+    }
+    if (holders.empty()) return place;
+    stage.ring_batches(holders, PartitionIndex(0), Offset(offset));
+    place += fmt::format(". In the logs, a ring marks each copy of {}", name_of(lost));
+    if (cluster.replica(cluster.leader).high_watermark > offset) return place;
+    return place + ", which the new leader's high watermark no longer covers";
 }
 
 Expected<void, IoError> close_stage(Stage& stage,
@@ -173,9 +191,9 @@ Expected<void, IoError> close_stage(Stage& stage,
                                     const Trial& trial,
                                     const RecordKey& key) {
     std::optional<Finding> finding = trial.finding();
-    if (finding && finding->property == &property::leader_completeness)
-        finding->text += place_of_loss(arena, trial.cluster(), key);
     stage.pass_time();
+    if (finding && finding->property == &property::leader_completeness)
+        finding->text += show_loss(stage, arena, trial.cluster(), key);
     stage.judge(finding);
     return stage.finish();
 }
@@ -231,9 +249,10 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps,
                                state_line(arena, trial.cluster())});
         if (stage) {
             key.mention_changes(before, trial.cluster());
-            const std::string caption = fmt::format("Step {}: {}{}",
+            const std::string caption = fmt::format("Step {}: {}{}{}",
                                                     story.steps.size(),
                                                     story.steps.back().text,
+                                                    eligibility_sentence(arena, trial.cluster()),
                                                     key.take());
             stage->emit(no_node, trace::kinds::Said{caption, {}});
         }

@@ -95,6 +95,13 @@ private:
 
     bool is_in_sync(NodeId node) const { return std::ranges::count(isr_, node) > 0; }
 
+    // An ISR that has been reported can be empty.
+    bool is_isr_known() const {
+        return !isr_.empty() || std::ranges::any_of(replicas_, [](const ReplicaPicture* log) {
+            return log->isr_epoch != no_leader_epoch;
+        });
+    }
+
     std::string name_of(NodeId id) const { return view_.now.node_name(id); }
 
     void choose_columns();
@@ -209,7 +216,7 @@ std::string ReplicatedLog::role_text(const ReplicaPicture& log) const {
             return has_zookeeper(view_.all) ? view_.tr("no session") : view_.tr("⊘ fenced");
     }
     if (&log == leader_) return view_.tr("leader");
-    if (isr_.empty()) return view_.tr("follower");
+    if (!is_isr_known()) return view_.tr("follower");
     return is_in_sync(log.node) ? view_.tr("in sync") : view_.tr("not in sync");
 }
 
@@ -225,7 +232,7 @@ void ReplicatedLog::draw_name(const ReplicaPicture& log) {
     const Box both{box.x - 2, box.y, box.width, 30};
     scene_.rectangle(both, view_.selected == id ? Look::solid(Color::halo, 4) : Look(), id);
     scene_.text(box, name, letters);
-    const bool is_out = !is_bad && !isr_.empty() && !is_in_sync(log.node);
+    const bool is_out = !is_bad && is_isr_known() && !is_in_sync(log.node);
     const Color role = is_bad || is_out ? Color::trouble : Color::secondary;
     scene_.text(box.translated(0, 15), role_text(log), Letters::small(role));
 }

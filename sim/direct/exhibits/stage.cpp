@@ -1,8 +1,10 @@
 #include "sim/direct/exhibits/stage.hpp"
 
+#include "core/trace/kinds/lesson.hpp"
 #include "core/trace/kinds/metadata.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -132,6 +134,7 @@ void Stage::show_batches(NodeId node, const StagedLog& before, const StagedLog& 
                                   count,
                                   false,
                                   batch.crc});
+        append_events_[{node, now.partition, batch.base}] = event_count_;
     }
     if (now.start != before.start)
         emit(node, kinds::LogStartMoved{now.topic, now.partition, now.start});
@@ -159,6 +162,16 @@ void Stage::say(std::string sentence) {
     const bool is_name = sentence[1] >= '0' && sentence[1] <= '9';
     if (!is_name && sentence[0] >= 'a') sentence[0] = static_cast<char>(sentence[0] - 'a' + 'A');
     emit(no_node, kinds::Said{sentence + ".", {}});
+}
+
+void Stage::ring_batches(const std::vector<NodeId>& nodes, PartitionIndex partition, Offset base) {
+    std::vector<std::string> targets;
+    for (const NodeId node : nodes) {
+        const auto event = append_events_.find({node, partition, base});
+        if (event != append_events_.end())
+            targets.push_back(fmt::format("batch:{}", event->second));
+    }
+    emit(no_node, kinds::Highlighted{fmt::format("{}", fmt::join(targets, " "))});
 }
 
 void Stage::judge(const std::optional<Finding>& finding) {

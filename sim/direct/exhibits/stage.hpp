@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace glasslog::sim {
@@ -65,6 +66,9 @@ public:
     // Adds a stop to the narration. The sentence has neither a capital nor a full stop.
     void say(std::string sentence);
 
+    // The stop of this moment has a ring around the batch that begins at `base` on these nodes.
+    void ring_batches(const std::vector<NodeId>& nodes, PartitionIndex partition, Offset base);
+
     // Sets the verdict, and reports the violation if there is one.
     void judge(const std::optional<Finding>& finding);
     Expected<void, IoError> finish();
@@ -82,6 +86,7 @@ private:
     std::int64_t message_count_ = 0;
     std::map<std::pair<NodeId, NodeId>, std::int64_t> connections_;  // by opener and acceptor
     std::map<NodeId, StagedNode> shown_;
+    std::map<std::tuple<NodeId, PartitionIndex, Offset>, std::uint64_t> append_events_;
 };
 
 }  // namespace glasslog::sim
