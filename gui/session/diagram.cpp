@@ -108,7 +108,9 @@ void Session::spread_messages() {
 void Session::reset_diagram() {
     is_window_chosen_ = false;
     const std::optional<Election> election = is_playing_ ? next_slow_election() : next_election();
-    if (election && election->begin <= time_) {
+    if (is_short_story(run())) {
+        window_ = TimeWindow::stretched({Instant(), run().edge()});
+    } else if (election && election->begin <= time_) {
         window_ = TimeWindow(election->begin, election->end);
     } else if (is_playing_) {
         show_even_time();

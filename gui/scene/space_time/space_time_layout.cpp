@@ -1,11 +1,13 @@
 #include "gui/scene/space_time/space_time_layout.hpp"
 
+#include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/quorum.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/scene/space_time/arrows.hpp"
 #include "gui/scene/space_time/margins.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <ranges>
 #include <set>
 
@@ -19,6 +21,7 @@ constexpr double landmark_distance = 10;  // on one lane
 constexpr std::size_t landmarks_in_band_max = 32;
 constexpr std::size_t outages_drawn_max = 200;
 constexpr double step_radius = 8;
+constexpr std::size_t short_story_events_max = 1'000;
 
 Color landmark_color(LandmarkSort sort) {
     switch (sort) {
@@ -63,6 +66,26 @@ void add_landmark_shape(Scene& scene, LandmarkSort sort, Point at, const std::st
     }
 }
 
+// True for a verdict that only repeats the first violation, which has a mark of its own.
+bool repeats_violation(const Run& run, const Landmark& landmark) {
+    if (landmark.sort != LandmarkSort::violation || !run.violation()) return false;
+    const auto event = [&run](trace::EventId id) -> const trace::Event& {
+        return run.events()[run.timeline().find(id).value()];
+    };
+    const auto verdict = trace::decode<trace::kinds::Verdict>(event(landmark.event));
+    const auto first = trace::decode<trace::kinds::InvariantViolated>(event(*run.violation()));
+    return verdict && first && verdict->summary == first->summary;
+}
+
+bool is_append_or_commit(const trace::Event& event) {
+    namespace kinds = trace::kinds;
+    if (const auto moved = trace::decode<kinds::HighWatermarkMoved>(event))
+        return moved->to > Offset(0);
+    if (const auto moved = trace::decode<kinds::QuorumCommitted>(event))
+        return moved->to > Offset(0);
+    return event.kind.value() == kinds::BatchAppended::kind.number;
+}
+
 class SpaceTimeLayout {
 public:
     explicit SpaceTimeLayout(const DiagramView& diagram)
@@ -96,6 +119,7 @@ private:
 
     std::string text_of(const trace::Event& event) const;
     std::vector<Landmark> choose_landmarks() const;
+    void add_appends_and_commits(std::vector<Landmark>& chosen) const;
     void draw_lanes();
     void draw_timers(NodeId voter);
     void draw_outages();
@@ -121,6 +145,7 @@ Scene SpaceTimeLayout::build() {
     arrows.draw(scene_);
     add_time_cursor(scene_, diagram_, frame_);
     std::vector<Landmark> landmarks = choose_landmarks();
+    if (is_short_story(run_)) add_appends_and_commits(landmarks);
     for (const Landmark& landmark : landmarks)
         draw_landmark(landmark);
     draw_steps();
@@ -263,6 +288,7 @@ std::vector<Landmark> SpaceTimeLayout::choose_landmarks() const {
         const auto band = run_.landmarks().between(frame_.time_at(y), next);
         for (const Landmark& one : band.first(std::min(band.size(), landmarks_in_band_max))) {
             if ((one.node != no_node && !frame_.x_of(one.node)) || is_step(one.event)) continue;
+            if (repeats_violation(run_, one)) continue;
             const Instant crowded_from = frame_.time_at(frame_.y_of(one.time) - landmark_distance);
             auto rival = chosen.rbegin();
             while (rival != chosen.rend() && rival->time > crowded_from && rival->node != one.node)
@@ -275,6 +301,20 @@ std::vector<Landmark> SpaceTimeLayout::choose_landmarks() const {
         }
     }
     return chosen;
+}
+
+// They take only the room that the landmarks leave. What has the time 0 is the initial state.
+void SpaceTimeLayout::add_appends_and_commits(std::vector<Landmark>& chosen) const {
+    for (const trace::Event& event : run_.events()) {
+        const bool is_shown = event.time > std::max(begin_, Instant()) && event.time <= end_;
+        if (!is_shown || !frame_.x_of(event.node) || is_step(event.id)) continue;
+        const auto is_near = [&](const Landmark& one) {
+            return one.node == event.node &&
+                   std::abs(frame_.y_of(one.time) - frame_.y_of(event.time)) < landmark_distance;
+        };
+        if (is_append_or_commit(event) && std::ranges::none_of(chosen, is_near))
+            chosen.push_back({event.time, event.id, event.node, LandmarkSort::change});
+    }
 }
 
 void SpaceTimeLayout::draw_landmark(const Landmark& landmark) {
@@ -320,6 +360,11 @@ void SpaceTimeLayout::draw_steps() {
 }
 
 }  // namespace
+
+bool is_short_story(const Run& run) {
+    return run.head().has_narration && !run.is_simulation() &&
+           run.events().size() <= short_story_events_max;
+}
 
 Scene layout_space_time(const DiagramView& diagram) {
     return SpaceTimeLayout(diagram).build();

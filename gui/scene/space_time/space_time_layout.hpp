@@ -14,6 +14,10 @@ namespace glasslog::gui {
 // below.
 Scene layout_space_time(const DiagramView& diagram);
 
+// True for a narrated trace with few events, such as one of `glasslog sim lab`. Its diagram shows
+// all of it, and also marks each append and commit.
+bool is_short_story(const Run& run);
+
 namespace diagram_button {
 
 inline constexpr const char* zoom_in = "diagram:in";
