@@ -131,15 +131,22 @@ double details_height(const View& view, const Run& run) {
     return height;
 }
 
-Scene layout_page(const View& view, const Run& run) {
+Scene layout_page(const View& view, const Run& run, const PanePicture& pane) {
     Scene page(view.size);
     draw_heading(page, view.tr(run.head().title), "t = " + short_time_text(view.time, view.tr));
     const Stop* const stop = lesson_at(run, view.time).stop;
     const Letters letters{.pixels = sizes::clock};
-    if (stop != nullptr)
-        page.paragraph(column_at(page, heading_height), view.tr(stop->text), letters);
-    const double top = heading_height + (run.stops().empty() ? 0 : 2.4 * letters.line_height());
-    draw_panes(page, view, run, top, view.size.height);
+    double top = heading_height + (run.stops().empty() ? 0 : 2.4 * letters.line_height());
+    if (stop != nullptr) {
+        const Box column = column_at(page, heading_height);
+        const double below = page.paragraph(column, view.tr(stop->text), letters) + 6;
+        top = std::max(top, std::min(below, view.size.height / 2));
+    }
+    if (pane) {
+        page.add(pane(view.sized({view.size.width, view.size.height - top})), {0, top});
+    } else {
+        draw_panes(page, view, run, top, view.size.height);
+    }
     return page;
 }
 

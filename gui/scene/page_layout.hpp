@@ -5,6 +5,8 @@
 #include "gui/model/run.hpp"
 #include "gui/scene/view.hpp"
 
+#include <functional>
+
 namespace glasslog::gui {
 
 // The view of a run at a time, with the highlights of its lesson.
@@ -21,7 +23,9 @@ Scene layout_details(const View& view, const Run& run);
 // The height with which layout_details() shows all logs.
 double details_height(const View& view, const Run& run);
 
-// Draws title, time and narration above the map and the details.
-Scene layout_page(const View& view, const Run& run);
+using PanePicture = std::function<Scene(const View&)>;
+
+// Draws title, time and narration above `pane`, or without one above the map and the details.
+Scene layout_page(const View& view, const Run& run, const PanePicture& pane = {});
 
 }  // namespace glasslog::gui

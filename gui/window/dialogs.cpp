@@ -86,7 +86,8 @@ void export_to(MainWindow& window, const QString& path) {
                   .from = session.bookmark.value_or(session.time() - around),
                   .to = session.bookmark ? session.time() : session.time() + slice_length,
                   .theme = window.theme(),
-                  .tr = session.tr};
+                  .tr = session.tr,
+                  .pane = picture_of_pane(window.docks().alone(), session)};
     if (wanted.from > wanted.to) std::swap(wanted.from, wanted.to);
     QProgressDialog progress(tr("Writing the frames…"),
                              tr("Cancel"),

@@ -49,6 +49,9 @@ public:
 
     const std::string& alone() const { return alone_; }
 
+    // True if the user has shown or hidden a pane since the last arrange().
+    bool has_choices() const { return !chosen_.empty(); }
+
     bool is_shown(std::string_view name) const;
     Pane& pane(std::string_view name) const;
 

@@ -19,6 +19,7 @@ struct DiagramView {
     Causes causes = {};                // those of the selection
     Instant known = Instant::never();  // a lesson hides what comes later
     bool shows_routine = true;
+    bool has_buttons = true;
 };
 
 // Lanes run from top to bottom: first the quorum, then the brokers, then the clients.

@@ -189,7 +189,8 @@ void add_diagram_footer(Scene& scene,
     const double top = frame.plot().bottom();
     scene.line({0, top + 0.5}, {diagram.view.size.width, top + 0.5}, Look::stroke(Color::grid));
     add_diagram_legend(scene, diagram, top + 14);
-    const double right = add_diagram_buttons(scene, diagram, top + 26);
+    const double right = diagram.has_buttons ? add_diagram_buttons(scene, diagram, top + 26)
+                                             : diagram.view.size.width;
     const std::size_t missing = frame.left_out_count();
     const std::string note =
         missing > 0 ? tr(plural("No room for %1 node", "No room for %1 nodes", missing))

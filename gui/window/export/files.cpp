@@ -3,7 +3,6 @@
 #include "core/os/process.hpp"
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
-#include "gui/scene/page_layout.hpp"
 #include "gui/window/paint/painter.hpp"
 
 #include <QBuffer>
@@ -19,12 +18,15 @@ namespace {
 constexpr Size page_size_min{1200, 675};
 
 Scene page_at(const Run& run, const Export& wanted, Instant time, Duration flight = {}) {
-    const double scale = std::min(wanted.size.width() / page_size_min.width,
-                                  wanted.size.height() / page_size_min.height);
+    double scale = std::min(wanted.size.width() / page_size_min.width,
+                            wanted.size.height() / page_size_min.height);
+    // One pane needs less room, so a small size trims its picture, and does not shrink its letters.
+    if (wanted.pane) scale = std::max(scale, 1.0);
     const Size size{wanted.size.width() / scale, wanted.size.height() / scale};
     View view = view_of(run, time, size, wanted.tr);
+    view.selected = wanted.selected;
     if (flight > Duration()) view.moving = slowed_flights(run.timeline(), view.now, time, flight);
-    return layout_page(view, run);
+    return layout_page(view, run, wanted.pane);
 }
 
 QByteArray png_in_size(const Scene& page, QSize size, Theme theme) {

@@ -4,7 +4,7 @@
 
 #include "core/base/expected.hpp"
 #include "gui/model/run.hpp"
-#include "gui/scene/scene.hpp"
+#include "gui/scene/page_layout.hpp"
 
 #include <QByteArray>
 #include <QSize>
@@ -31,6 +31,8 @@ struct Export {
     QSize size{1920, 1080};
     Theme theme = Theme::light;
     Translator tr;
+    PanePicture pane = {};      // replaces the map and the details
+    std::string selected = {};  // an id of objects.hpp
 
     // It gets the number of frames so far, and returns false to stop.
     std::function<bool(int)> progress;

@@ -247,4 +247,19 @@ std::span<const PaneSpec> pane_specs() {
     return specs;
 }
 
+PanePicture picture_of_pane(std::string_view name, const Session& session) {
+    if (name == "map") return layout_map;
+    if (name == "logs") return layout_lanes;
+    if (name == "groups") return layout_groups;
+    if (name == "quorum") return layout_quorum;
+    if (name == "zookeeper") return layout_zookeeper;
+    if (name != "space-time") return {};
+    return [&session](const View& view) {
+        DiagramView diagram = session.diagram_view(view.size);
+        diagram.view = view;
+        diagram.has_buttons = false;
+        return layout_space_time(diagram);
+    };
+}
+
 }  // namespace glasslog::gui

@@ -40,6 +40,7 @@ constexpr const char* notes =
     "  glasslog-gui --lesson acks --stop all --export stop.png\n"
     "  glasslog-gui --lesson acks --export hand-out.pdf\n"
     "  glasslog-gui --lesson acks --stop 3 --export picture.svg\n"
+    "  glasslog-gui run.trace --stop 3 --press only-logs --size 600x360 --export logs.svg\n"
     "  glasslog-gui --lesson acks --from 4s --to 7s --frames 90 --export frames/\n"
     "  glasslog-gui --lesson acks --at 3s --do 'crash b1' --press end,compare --screenshot "
     "out.png\n"
@@ -153,8 +154,8 @@ std::vector<manual::Option> export_options() {
     return {
         {{"--screenshot"},
          "FILE",
-         "Write a picture of the window, or of each stop into a directory (name/), and exit; needs "
-         "no display."},
+         "Write a picture of the window, or of each stop of a lesson into a directory (name/), and "
+         "exit; needs no display."},
         {{"--export"},
          "FILE",
          "Write slides (.pptx), a film (.gif, .mp4), a picture (.png, .svg), a hand-out (.pdf), "
@@ -206,8 +207,8 @@ manual::Command command_line() {
         {{"--at"}, "TIME", "Show this time of the run (3s, 250ms)."},
         {{"--stop"},
          "NUMBER",
-         "Show this stop of the lesson, counted from 1. With --export, a film has only the way to "
-         "it, and all gives a picture of each."},
+         "Show this stop of the lesson or trace, counted from 1. With --export of a lesson, a film "
+         "has only the way to it, and all gives a picture of each."},
         {{"--do"}, "STEP", "Branch there with this step of a scenario; can be repeated."},
         {{"--select"}, "ID", "Select an object: node:1, log:orders-0, group:billing."},
         {{"--press"},

@@ -238,6 +238,32 @@ Success open_first(Opening opening,
     return go_to_first_moment(*shell.debug(), request);
 }
 
+// An export has the usual page or one pane, so any other choice of panes would be lost.
+Success check_exported_panes(MainWindow& window, bool is_layout_chosen) {
+    const Docks& docks = window.docks();
+    const bool is_page = !is_layout_chosen || docks.layout() == Layout::print;
+    const bool has_pane = picture_of_pane(docks.alone(), window.session()) != nullptr;
+    if (!docks.has_choices() && (docks.alone().empty() ? is_page : has_pane)) return {};
+    return Unexpected{
+        QString("--export cannot draw this choice of panes; choose one pane, as with "
+                "--press only-logs or only-space-time, or use --screenshot out.png")};
+}
+
+std::optional<Layout> debug_layout_of(Shell& shell) {
+    if (shell.debug() == nullptr) return std::nullopt;
+    return shell.debug()->docks().layout();
+}
+
+// Returns the first file that is no scenario, if the request is for what only the stage can show.
+QString trace_in_talk(const Request& request) {
+    if (!is_for_talk(request) && !request.is_each_stop && !request.screenshot.endsWith('/'))
+        return {};
+    for (const QString& path : request.input.paths) {
+        if (!path.endsWith(".scenario")) return path;
+    }
+    return {};
+}
+
 Success play_script(Shell& shell, const Request& request) {
     Export wanted = request.wanted;
     wanted.theme = shell.appearance.theme;
@@ -245,7 +271,13 @@ Success play_script(Shell& shell, const Request& request) {
     Script script(shell, wanted);
     if (request.stop && request.is_for_file() && !request.screenshot.endsWith('/'))
         TRY(script.settle(stop_patience));
+    const std::optional<Layout> layout = debug_layout_of(shell);
     TRY(script.play(request.script));
+    const bool is_picture = !wanted.path.empty() && !wanted.path.ends_with(".trace");
+    if (shell.debug() != nullptr && is_picture && request.screenshot.isEmpty()) {
+        const bool has_changed = layout && layout != debug_layout_of(shell);
+        TRY(check_exported_panes(*shell.debug(), request.layout || has_changed));
+    }
     if (!wanted.path.empty()) TRY(script.write_export());
     if (!request.screenshot.isEmpty()) TRY(script.write_screenshot(request.screenshot));
     return {};
@@ -254,11 +286,18 @@ Success play_script(Shell& shell, const Request& request) {
 }  // namespace
 
 Success launch(const Request& request, bool has_display) {
+    if (const QString trace = trace_in_talk(request); !trace.isEmpty()) {
+        return Unexpected{trace +
+                          ": slides, films, hand-outs and all stops at once need a lesson or a "
+                          ".scenario file; export each stop of a trace on its own, as with "
+                          "--stop 3 --export three.svg"};
+    }
     const GuestConsent consent = TRY(consent_in(request));
     CourseFiles course(find_simulator(consent));
     if (is_for_talk(request)) return export_talk(request, course);
     if (request.part || request.is_each_stop)
-        return Unexpected{QString("--part and --stop all need --export with a file for a talk")};
+        return Unexpected{
+            QString("--part and --stop all need --export, as with --export stop.png")};
     Opening opening = TRY(opening_of(request, course, consent));
     if (!has_display && request.is_interactive())
         return Unexpected{QString("no display; use --screenshot out.png")};

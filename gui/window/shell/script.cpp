@@ -24,8 +24,9 @@ constexpr double picture_lines = 768;
 
 Success save_picture_of(QWidget& widget, const QString& path) {
     if (widget.grab().save(path)) return {};
-    return Unexpected{"cannot write " + path +
-                      "; its directory must exist, and its name end with .png"};
+    return Unexpected{
+        "cannot write " + path +
+        "; its directory must exist, and its name end with .png (--export writes .svg)"};
 }
 
 Success run_debug_command(MainWindow& window, const QString& name) {
@@ -39,6 +40,8 @@ Success run_debug_command(MainWindow& window, const QString& name) {
         return Unexpected{QString("--press: there is no command %1; expected one of %2")
                               .arg(name, names.join(", "))};
     }
+    if (!action->isEnabled())
+        return Unexpected{QString("--press %1: %2").arg(name, action->toolTip())};
     action->trigger();
     if (!window.session().branch().is_live()) window.session().wait_for(Instant::never());
     window.refresh();
@@ -196,6 +199,10 @@ Success Script::settle_for_picture() {
 Success Script::write_export() {
     if (MainWindow* const debug = shell_.debug()) {
         wanted_.time = debug->session().time();
+        wanted_.theme = debug->theme();
+        wanted_.tr = debug->session().tr;
+        wanted_.pane = picture_of_pane(debug->docks().alone(), debug->session());
+        wanted_.selected = debug->session().selected;
         const auto written = gui::write_export(debug->session().run(), wanted_);
         if (!written) return Unexpected{shown(written.error())};
         return {};
@@ -222,7 +229,9 @@ Success Script::write_each_stop(const std::string& directory) {
     constexpr int quick_png_quality = 80;
     const auto id_of = [](int number) { return "stop/" + std::to_string(number); };
     if (shell_.debug() != nullptr || screens().control(id_of(1)) == nullptr)
-        return Unexpected{QString("--screenshot with a directory needs a lesson on the stage")};
+        return Unexpected{
+            QString("--screenshot with a directory needs a lesson on the stage; for one picture of "
+                    "the window, name a .png file")};
     if (const auto made = os::make_directories(directory); !made)
         return Unexpected{shown(made.error().text())};
     for (int number = 1; screens().control(id_of(number)) != nullptr; ++number) {

@@ -43,10 +43,6 @@ Expected<std::vector<ExportedRun>, QString> exported_runs(const Request& request
         runs.push_back({.scenario = course.expanded(request.input.text), .stop = request.stop});
     const QStringList paths = TRY(exported_paths(request, course));
     for (const QString& path : paths) {
-        if (!path.endsWith(".scenario"))
-            return Unexpected{path +
-                              ": this format needs a .scenario file; export the stops of a trace "
-                              "one by one, as with --stop 3 --export three.png"};
         const auto scenario = course.read(path);
         if (!scenario) return Unexpected{shown(scenario.error().text())};
         if (auto error = Workshop::error_in(*scenario)) {
@@ -71,8 +67,9 @@ bool is_for_talk(const Request& request) {
 Success export_talk(const Request& request, CourseFiles& course) {
     talk::Destination destination{shown(request.wanted.path)};
     if (const QString option = window_option_of(request); !option.isEmpty())
-        return Unexpected{
-            QString("%1 cannot be used with --export %2").arg(option, destination.path)};
+        return Unexpected{QString("%1 cannot be used with --export %2, which shows the stage; omit "
+                                  "it, or export one picture, as with --stop 3 --export three.svg")
+                              .arg(option, destination.path)};
     if (request.size) destination.width = request.size->width();
     const Language usual = Settings(Memory::transient).usual_appearance().language;
     ExportOrder order{.format = *talk::format_of(destination.path),

@@ -137,6 +137,12 @@ def test_a_random_counter_example_names_the_depth_that_finds_the_shortest(termin
     assert "No run with fewer steps fails" in terminal(f"sim lab {depth}", rule, code=1)
 
 
+def test_the_advised_depth_is_within_reach(terminal, tmp_path):
+    (tmp_path / "mine.cpp").write_text(newest_log_rule(3))
+
+    assert "a shorter one with --depth 5;" in terminal("sim lab --depth 0 mine.cpp", code=1)
+
+
 def test_each_step_is_the_stop_of_its_number_and_shows_nothing_of_the_next(terminal):
     terminal("sim lab --steps replicate:1,power-loss:1,restart:1,cut-off:2", EXAMPLES / "any-live-replica.cpp", code=1)
 
@@ -228,6 +234,7 @@ def test_records_that_a_power_loss_took_are_not_shown_as_truncated(terminal):
 
 @pytest.mark.parametrize("name, stop, shown, denial", [
     ("last-leader", 4, "HW of a follower", "all synced"),
+    ("last-leader", 3, "eligible.", ">follower<"),
     ("longest-log-vote", 2, "voted for c2", "1 of 3 votes"),
     ("longest-log-vote", 5, "at the offset 1; c1 has r1 there", "1 of 3 votes")])
 def test_a_picture_agrees_with_its_caption(terminal, programs, tmp_path, name, stop, shown, denial):
@@ -237,6 +244,54 @@ def test_a_picture_agrees_with_its_caption(terminal, programs, tmp_path, name, s
 
     picture = (tmp_path / "stop.svg").read_text()
     assert shown in picture and denial not in picture
+
+
+@pytest.fixture
+def window(terminal, programs):
+    """The window's program, beside run.trace, in which b1 leads without r1 after four steps."""
+    terminal("sim lab --trace run.trace", EXAMPLES / "any-live-replica.cpp", code=1)
+    return terminal.of(programs["glasslog-gui"])
+
+
+def test_the_lost_record_has_a_ring_on_each_replica_that_holds_it(terminal, window):
+    events = terminal("sim trace show run.trace")
+
+    appends = re.findall(r"b[23] +batch_appended .* #(\d+) <-", events)
+    assert 'targets="batch:{} batch:{}"'.format(*appends) in events
+    assert "In the logs, a ring marks each copy of r1" in events
+
+
+def test_an_export_has_the_pane_that_is_shown_alone(window, tmp_path):
+    window("run.trace --press only-logs --size 600x360 --export logs.svg")
+
+    picture = (tmp_path / "logs.svg").read_text()
+    assert "HW 0" in picture and "Brokers" not in picture and 'viewBox="0 0 600 360"' in picture
+
+
+def test_the_diagram_has_the_whole_run_and_its_violation_once(window, tmp_path):
+    window("run.trace --press only-space-time --export diagram.svg")
+
+    picture = (tmp_path / "diagram.svg").read_text()
+    assert "high watermark 1" in picture and "Routine" not in picture
+    assert picture.count("a new leader lacks a committed record") == 1
+
+
+def test_an_export_refuses_panes_that_it_cannot_draw(window):
+    for choice in ("--layout debug", "--press pane-map", "--press only-browser", "--press only-logs,pane-events"):
+        assert "--press only-logs" in window(f"run.trace {choice} --export out.png", code=2)
+
+
+def test_a_command_that_is_not_available_is_refused_with_its_reason(window):
+    assert "diagram is not shown" in window("run.trace --lang en --press diagram:out --export out.png", code=2)
+
+
+def test_what_a_trace_cannot_give_is_refused_with_a_way_that_works(window):
+    advice = "--stop 3 --export three.svg"
+
+    for wish in ("--layout print --export p.pdf", "--stop all --export stop.png", "--stop all --screenshot shots/",
+                 "--screenshot shots/"):
+        assert advice in window(f"run.trace {wish}", code=2)
+    window(f"run.trace {advice}")
 
 
 def test_rapidcheck_draws_the_steps(terminal):
