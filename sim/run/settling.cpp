@@ -135,20 +135,23 @@ std::vector<Problem> Settling::settle() {
     wait_for_queues();
     if (!context_.is_aborted && !context_.scenario.brokers.empty()) audit();
     wait_for_repairs();
+    const bool was_repaired = are_repairs_done();
     if (are_chores_owed()) wait_for_chores();
     // The end of a fault can restart a server this late, and it has to load its metadata again.
     const bool owes_metadata = context_.expectations.problems().empty() &&
                                rotten_count(all_server_names(cluster_.setup())) == 0 &&
                                !outage_of(Scope::unaffected);
     // Automatic commits continue, so replicas are compared between two of them. And a leader may
-    // still remove a follower from the ISR for a fault that has just been healed, or resign.
+    // still remove a follower from the ISR for a fault that has just been healed, or resign. A
+    // server can also be the first to read damage this late, as in a compaction.
     wait(
         [&] {
             return are_records_committed(true) && have_followers_truncated(context_.conditions) &&
                    (!was_in_sync || cluster_.are_replicas_in_sync()) &&
                    (!had_leader || checkers_.quorum->has_common_leader()) &&
                    (!had_ensemble || checkers_.zookeeper->has_settled()) &&
-                   (!owes_metadata || cluster_.is_metadata_quiet());
+                   (!owes_metadata || cluster_.is_metadata_quiet()) &&
+                   (!was_repaired || are_repairs_done());
         },
         patience_.servers);
     return std::move(late_problems_);
@@ -396,10 +399,13 @@ void Settling::wait_for_replicas() {
 
 // The audit can be the first to read damage, and a repair can take a replica out of the ISR.
 void Settling::wait_for_repairs() {
-    const DamageChecks* const damage = checkers_.damage;
-    if (damage == nullptr || context_.is_aborted || damage->are_repairs_done()) return;
-    poll([damage] { return damage->are_repairs_done(); }, patience_.servers, Scope::unaffected);
+    if (context_.is_aborted || are_repairs_done()) return;
+    poll([this] { return are_repairs_done(); }, patience_.servers, Scope::unaffected);
     wait_for_replicas();
+}
+
+bool Settling::are_repairs_done() const {
+    return checkers_.damage == nullptr || checkers_.damage->are_repairs_done();
 }
 
 bool Settling::are_available_partitions_in_sync() const {

@@ -90,6 +90,7 @@ private:
 
     bool are_chores_owed() const;
     const LoadSpec* waiting_load() const;
+    bool are_repairs_done() const;
     bool are_available_partitions_in_sync() const;
     bool is_held_up(const Chore& chore) const;
     bool has_caught_up(const LoadSpec& consumer) const;
