@@ -4,8 +4,10 @@
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/protocol/messages/control/control.hpp"
 #include "core/replication/fetch/throttle.hpp"
 #include "core/rpc/client.hpp"
+#include "core/trace/kinds/network.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/properties/replication.hpp"
 #include "sim/workloads/workload.hpp"
@@ -49,6 +51,13 @@ Duration recovery_time_max(const Scenario& scenario, const broker::Config& confi
                                           config.get(settings::replica_socket_timeout));
     if (config.zookeeper) return failover_time_max(scenario, *config.zookeeper) + replication;
     return failover_time_max(config) + std::max(replication, heartbeat_response_timeout);
+}
+
+bool is_command(const trace::kinds::MessageSent& message) {
+    const protocol::ApiKey key{message.api_key};
+    return !message.is_response &&
+           (key == protocol::LeaderAndIsrRequest::key || key == protocol::StopReplicaRequest::key ||
+            key == protocol::UpdateMetadataRequest::key);
 }
 
 // The ISR stays, because its other members can still be elected.
@@ -126,6 +135,25 @@ LivenessChecks::LivenessChecks(const Scenario& scenario,
       config_(*broker::config_from(server_properties(scenario, scenario.brokers.front()), "")),
       patience_(recovery_time_max(scenario, config_)) {
     check();
+}
+
+void LivenessChecks::see_event(const trace::Event& event) {
+    namespace kinds = trace::kinds;
+    if (!scenario_.is_zookeeper_mode) return;
+    if (const auto sent = trace::decode<kinds::MessageSent>(event); sent && is_command(*sent)) {
+        CommandLink& link = command_links_[{event.node, sent->to}];
+        if (link.connection != sent->connection) link = {.connection = sent->connection};
+        if (!link.unanswered_since) link.unanswered_since = event.time;
+    }
+    const auto delivered = trace::decode<kinds::MessageDelivered>(event);
+    const auto closed = trace::decode<kinds::ConnectionClosed>(event);
+    if (!delivered && !closed) return;
+    for (auto& [ends, link] : command_links_) {
+        if (delivered && delivered->connection == link.connection && !delivered->is_from_opener)
+            link.unanswered_since.reset();
+        if (closed && closed->connection == link.connection)
+            link.is_lost_by_broker = event.node == ends.second;
+    }
 }
 
 void LivenessChecks::check() {
@@ -277,7 +305,9 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
             auto text = partition_available(topology_, controller, state, leader);
-            if (!text || may_await_replica(controller, state)) continue;
+            if (!text || may_await_replica(controller, state) ||
+                may_await_command(controller, state))
+                continue;
             const metadata::PartitionState unhindered =
                 is_filled_by_hog(state.leader)
                     ? without_followers(state)
@@ -302,6 +332,20 @@ bool LivenessChecks::may_await_replica(NodeId controller,
     const auto is_absent = [&](NodeId node) { return !topology_.are_linked(controller, node); };
     return scenario_.is_zookeeper_mode && state.leader == no_node && state.isr.size() == 1 &&
            std::ranges::any_of(state.replicas, is_absent);
+}
+
+// The controller of ZooKeeper mode sends a broker one command at a time, and no heartbeats. So it
+// notices a half-open connection only when a command times out, and until then the broker does not
+// learn its roles. Kafka waits as long (request.timeout.ms in ControllerChannelManager).
+bool LivenessChecks::may_await_command(NodeId controller,
+                                       const metadata::PartitionState& state) const {
+    return std::ranges::any_of(state.replicas, [&](NodeId node) {
+        const auto entry = command_links_.find({controller, node});
+        if (entry == command_links_.end()) return false;
+        const CommandLink& link = entry->second;
+        return link.is_lost_by_broker && link.unanswered_since &&
+               cluster_.world().now() - *link.unanswered_since <= rpc::SendOptions().timeout;
+    });
 }
 
 // Kafka exempts the listener for other brokers from max.connections only if it is not the only

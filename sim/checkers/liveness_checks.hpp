@@ -11,8 +11,10 @@
 #include "sim/world/network/topology.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 namespace glasslog::sim {
@@ -27,6 +29,8 @@ public:
                    ZooKeeperChecks* zookeeper,
                    Reporter report);
 
+    void see_event(const trace::Event& event) override;
+
 private:
     // What is possible, but not achieved.
     struct Shortfall {
@@ -39,6 +43,13 @@ private:
         }
     };
 
+    // The connection on which the controller of ZooKeeper mode has last sent a broker a command.
+    struct CommandLink {
+        std::int64_t connection = 0;
+        std::optional<Instant> unanswered_since;
+        bool is_lost_by_broker = false;
+    };
+
     void check();
     bool is_overdue(Duration lasted);
     Topology present_topology();
@@ -49,6 +60,7 @@ private:
                                                 const metadata::Image& image,
                                                 const metadata::Image& configs);
     bool may_await_replica(NodeId controller, const metadata::PartitionState& state) const;
+    bool may_await_command(NodeId controller, const metadata::PartitionState& state) const;
     bool is_filled_by_hog(NodeId node);
     std::vector<NodeId> running_voters(const raft::VoterSet& voters);
     bool can_elect_controller();
@@ -64,6 +76,7 @@ private:
     Topology topology_;
     std::size_t fault_count_ = 0;
     std::map<Shortfall, Instant> since_;
+    std::map<std::pair<NodeId, NodeId>, CommandLink> command_links_;  // by controller and broker
 };
 
 }  // namespace glasslog::sim

@@ -153,6 +153,23 @@ TEST(ReplicaRunTest, FindsAFollowerThatStaysOutOfSyncInZooKeeperMode) {
     EXPECT_THAT(report.verdict, HasSubstr("partitions-available violated"));
 }
 
+// As above, b1 rejects b2 for good. The crash of b3 makes the controller send b2 a command.
+TEST(ReplicaRunTest, AHalfOpenConnectionExcusesAFollowerOnlyWhileACommandWaitsOnIt) {
+    const std::string start =
+        "cluster brokers 3 ensemble 1 coordination zookeeper zookeeper.session.timeout.ms=1000 "
+        "listener.name.plaintext.max.connections=40 "
+        "replica.lag.time.max.ms=1000 replica.socket.timeout.ms=1000\n"
+        "topic t partitions 2 replicas 2\n"
+        "load p1 produce t rate 2/s\n"
+        "load h1 hog connections 60 size 0 every 60s\n"
+        "at 1s crash b3 for 2s\n"
+        "at 3500ms crash b2 for 2s\n"
+        "at 8s half-open b2 -> b1\n";
+
+    EXPECT_THAT(run(start + "end at 30s\n").verdict, HasSubstr("(since 8."));
+    EXPECT_THAT(run(start + "at 9s crash b3\nend at 60s\n").verdict, HasSubstr("(since 40."));
+}
+
 TEST(ReplicaRunTest, ARequestExcusesAtMostOneUncleanElection) {
     const std::string start =
         "cluster brokers 2 controllers 1 broker.session.timeout.ms=1000 "
