@@ -1,6 +1,7 @@
 #include "sim/run/settling.hpp"
 
 #include "core/base/internal_topics.hpp"
+#include "core/broker/reactor.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
@@ -8,6 +9,7 @@
 #include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/run/guest_ending.hpp"
+#include "sim/workloads/workload.hpp"
 
 #include <fmt/format.h>
 
@@ -54,6 +56,20 @@ bool have_followers_truncated(const ConditionEvaluator& conditions) {
                    follower->second.log_end > leader->second.log_end;
         });
     });
+}
+
+// An error of the disk usually ends the broker. But if it has struck only a further log directory,
+// the broker goes on, and keeps that offline until it is restarted (KIP-112).
+bool has_left_replicas_offline(World& world, const Fault& fault) {
+    const FaultKind& kind = kind_of(fault);
+    if (kind.needs_restart()) return true;
+    if (kind.part != FaultPart::disk || kind.harm == FaultHarm::none || kind.is_damage() ||
+        kind.is_outlived)
+        return false;
+    auto* const program = dynamic_cast<BrokerProgram*>(world.program(nodes_of(fault).front()));
+    return program != nullptr && program->is_ready() &&
+           std::ranges::any_of(program->reactor(0).directories(),
+                               &broker::DirectoryHealth::has_failed);
 }
 
 // The name is empty if the load asks no registry for schemas.
@@ -179,7 +195,7 @@ void Settling::help() {
         cluster_.speed_up_loads();
     std::set<NodeId> impaired;
     for (const FaultReport& report : world_.faults()) {
-        if (report.effects > 0 && kind_of(report.fault).needs_restart())
+        if (report.effects > 0 && has_left_replicas_offline(world_, report.fault))
             impaired.insert(nodes_of(report.fault).front());
     }
     if (impaired.empty()) return;

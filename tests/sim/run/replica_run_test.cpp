@@ -1,6 +1,8 @@
 // Runs of clusters with replicated topics: exhibits, liveness under cuts, upgrades, and failures
 // that need the drivers of several brokers.
 
+#include "core/trace/event.hpp"
+#include "core/trace/kinds/node.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
 
@@ -11,6 +13,8 @@
 #include <fstream>
 #include <iterator>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace glasslog::sim {
 namespace {
@@ -168,6 +172,32 @@ TEST(ReplicaRunTest, AHalfOpenConnectionExcusesAFollowerOnlyWhileACommandWaitsOn
 
     EXPECT_THAT(run(start + "end at 30s\n").verdict, HasSubstr("(since 8."));
     EXPECT_THAT(run(start + "at 9s crash b3\nend at 60s\n").verdict, HasSubstr("(since 40."));
+}
+
+// A restart at the end would hide whatever keeps a broker with working directories from recovering.
+TEST(ReplicaRunTest, TheOperatorRestartsOnlyABrokerWhoseDirectoryHasFailed) {
+    const auto scenario = parse_scenario(
+        "cluster brokers 3 controllers 1 directories 2\n"
+        "topic t replicas 3 flush.messages=1\n"
+        "load p1 produce t rate 50/s idempotent\n"
+        "at 500ms move-replica t-0 on b2 to data2\n"
+        "at 1s fail-sync b2 data2\n"
+        "at 1500ms dead-disk b3 for 1s\n"
+        "at 3s restart b3\n"
+        "end at 5s\n",
+        "small");
+    ASSERT_TRUE(scenario.has_value());
+    std::vector<NodeId> stopped;
+    RunOptions options;
+    options.observe = [&](const trace::Event& event) {
+        if (trace::decode<trace::kinds::NodeStopped>(event)) stopped.push_back(event.node);
+    };
+
+    const RunReport report = run_scenario(*scenario, 1, std::move(options));
+
+    EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
+    EXPECT_THAT(stopped, testing::Contains(NodeId(2)));
+    EXPECT_THAT(stopped, testing::Not(testing::Contains(NodeId(3))));
 }
 
 TEST(ReplicaRunTest, ARequestExcusesAtMostOneUncleanElection) {
