@@ -9,6 +9,7 @@
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
 #include "gui/workshop/text/rewrites.hpp"
+#include "sim/checkers/parse.hpp"
 
 #include <algorithm>
 
@@ -185,6 +186,13 @@ void WorkshopScreen::run_text(const std::string& scenario) {
     editor_.discard();
 }
 
+// What is saved is the text in the editor, even if it has not run yet.
+Bilingual WorkshopScreen::saved_title() const {
+    if (!editor_.draft()) return workshop_->title();
+    const auto draft = sim::parse_scenario(*editor_.draft(), "scenario");
+    return draft ? Bilingual{draft->title, draft->title_pt} : workshop_->title();
+}
+
 void WorkshopScreen::ask_for_title() {
     stage_.view.selected.reset();
     save_sheet_.open(
@@ -193,7 +201,7 @@ void WorkshopScreen::ask_for_title() {
          .heading = tr_both("Save as a scenario"),
          .sentence = tr_both("Give it a title, for your page, your slides and your hand-outs."),
          .label = tr_both("Title"),
-         .placeholder = workshop_->title(),
+         .placeholder = saved_title(),
          .typed = {},
          .save = [this](const std::string& typed) { save(typed); }});
 }
@@ -206,7 +214,7 @@ void WorkshopScreen::save(const std::string& typed_title) {
     }
     const Translator tr(navigator_.appearance().language);
     navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()),
-                                        file_name_for(tr(workshop_->title())));
+                                        file_name_for(tr(saved_title())));
 }
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {

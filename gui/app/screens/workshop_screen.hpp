@@ -64,6 +64,7 @@ private:
     void open_settings(const Part& part);
     void toggle_editor();
     void run_text(const std::string& scenario);
+    Bilingual saved_title() const;
     void ask_for_title();
     void save(const std::string& typed_title);
 

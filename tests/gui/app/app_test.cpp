@@ -160,6 +160,18 @@ TEST_F(AppTest, AWorkshopIsSavedUnderTheTitleThatItIsGivenAndKeepsIt) {
     EXPECT_EQ(platform_.saved_name, "a-líder-cai");
 }
 
+TEST_F(AppTest, TextThatWasNeverRunIsSavedUnderItsOwnTitle) {
+    app_.open_workshop();
+    ASSERT_TRUE(rest());
+    press("script");
+    type_into("editor", "scenario \"Mine\"\ncluster brokers 1\n");
+
+    key(Key::save);
+    key(Key::enter);
+
+    EXPECT_EQ(platform_.saved_name, "mine");
+}
+
 TEST_F(AppTest, ATitleReplacesOnlyTheTitlesOfAScenario) {
     const std::string cluster = "cluster brokers 1\ntopic scenario\nactor scenario \"Plays\"\n";
     app_.open_workshop("stage records scenario \"Old\" seed 7\nscenario.pt \"Velho\"\n" + cluster);
