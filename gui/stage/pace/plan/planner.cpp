@@ -222,7 +222,7 @@ Salience Planner::on(const kinds::GuestExited& k) {
 }
 
 Salience Planner::on(const kinds::NodeCrashed& k) {
-    // A real cluster reports no injected fault, and a broker that is fenced after a crash is not just starting.
+    // A crash ends the start-up as an injected fault does, of which a real cluster reports none.
     startup_end_ = std::min(startup_end_, at_.time);
     return learn(k) ? change_state(k, MomentKind::switched_off, moment_length) : Salience::none;
 }
