@@ -87,7 +87,8 @@ void export_to(MainWindow& window, const QString& path) {
                   .to = session.bookmark ? session.time() : session.time() + slice_length,
                   .theme = window.theme(),
                   .tr = session.tr,
-                  .pane = picture_of_pane(window.docks().alone(), session)};
+                  .pane = exported_pane(window.docks().alone(), session),
+                  .selected = session.selected};
     if (wanted.from > wanted.to) std::swap(wanted.from, wanted.to);
     QProgressDialog progress(tr("Writing the frames…"),
                              tr("Cancel"),

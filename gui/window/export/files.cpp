@@ -15,18 +15,18 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr Size page_size_min{1200, 675};
-
 Scene page_at(const Run& run, const Export& wanted, Instant time, Duration flight = {}) {
-    double scale = std::min(wanted.size.width() / page_size_min.width,
-                            wanted.size.height() / page_size_min.height);
-    // One pane needs less room, so a small size trims its picture, and does not shrink its letters.
-    if (wanted.pane) scale = std::max(scale, 1.0);
+    const auto scale_for = [&](Size needed) {
+        return std::min(wanted.size.width() / needed.width, wanted.size.height() / needed.height);
+    };
+    // A pane that needs less room than a page is trimmed before its letters shrink.
+    const double scale = std::max(scale_for(ExportedPane().size_min),
+                                  std::min(scale_for(wanted.pane.size_min), 1.0));
     const Size size{wanted.size.width() / scale, wanted.size.height() / scale};
     View view = view_of(run, time, size, wanted.tr);
     view.selected = wanted.selected;
     if (flight > Duration()) view.moving = slowed_flights(run.timeline(), view.now, time, flight);
-    return layout_page(view, run, wanted.pane);
+    return layout_page(view, run, wanted.pane.picture);
 }
 
 QByteArray png_in_size(const Scene& page, QSize size, Theme theme) {

@@ -17,6 +17,12 @@ namespace glasslog::gui {
 
 inline constexpr int frames_max = 10'000;
 
+// A pane that an export shows in place of the map and the details.
+struct ExportedPane {
+    PanePicture picture = {};
+    Size size_min{1200, 675};  // in a smaller picture, the letters shrink
+};
+
 // What is written; the end of the path selects the format:
 //   .png    the picture at `time`, with `size` pixels
 //   .svg    the same as vector graphics
@@ -31,7 +37,7 @@ struct Export {
     QSize size{1920, 1080};
     Theme theme = Theme::light;
     Translator tr;
-    PanePicture pane = {};      // replaces the map and the details
+    ExportedPane pane = {};
     std::string selected = {};  // an id of objects.hpp
 
     // It gets the number of frames so far, and returns false to stop.

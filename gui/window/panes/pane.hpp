@@ -2,8 +2,8 @@
 
 // What all panes of the window have in common, and the list of them.
 
-#include "gui/scene/page_layout.hpp"
 #include "gui/session/session.hpp"
+#include "gui/window/export/files.hpp"
 #include "gui/window/paint/painter.hpp"
 #include "gui/window/sources/simulator.hpp"
 
@@ -69,7 +69,7 @@ struct PaneSpec {
 
 std::span<const PaneSpec> pane_specs();
 
-// Returns how an export draws a pane that is shown alone; empty for one that is made of widgets.
-PanePicture picture_of_pane(std::string_view name, const Session& session);
+// Returns how an export draws a pane that is shown alone. One of widgets has no picture.
+ExportedPane exported_pane(std::string_view name, const Session& session);
 
 }  // namespace glasslog::gui

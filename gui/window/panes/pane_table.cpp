@@ -247,19 +247,25 @@ std::span<const PaneSpec> pane_specs() {
     return specs;
 }
 
-PanePicture picture_of_pane(std::string_view name, const Session& session) {
-    if (name == "map") return layout_map;
-    if (name == "logs") return layout_lanes;
-    if (name == "groups") return layout_groups;
-    if (name == "quorum") return layout_quorum;
-    if (name == "zookeeper") return layout_zookeeper;
+ExportedPane exported_pane(std::string_view name, const Session& session) {
+    constexpr Size column_of_paper{600, 360};
+    if (name == "map") return {layout_map};
+    if (name == "logs") return {layout_lanes, column_of_paper};
+    if (name == "groups") return {layout_groups, column_of_paper};
+    if (name == "quorum") return {layout_quorum, column_of_paper};
+    if (name == "zookeeper") return {layout_zookeeper};
     if (name != "space-time") return {};
-    return [&session](const View& view) {
+    const auto layout_diagram = [&session](const View& view) {
         DiagramView diagram = session.diagram_view(view.size);
         diagram.view = view;
         diagram.has_buttons = false;
+        // The frames of a film scroll with their time.
+        const bool is_in_sight =
+            diagram.window.begin() <= view.time && view.time <= diagram.window.end();
+        if (view.time != session.time() && !is_in_sight) diagram.window.place(view.time, 0.5);
         return layout_space_time(diagram);
     };
+    return {layout_diagram, column_of_paper};
 }
 
 }  // namespace glasslog::gui

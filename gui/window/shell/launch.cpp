@@ -242,7 +242,7 @@ Success open_first(Opening opening,
 Success check_exported_panes(MainWindow& window, bool is_layout_chosen) {
     const Docks& docks = window.docks();
     const bool is_page = !is_layout_chosen || docks.layout() == Layout::print;
-    const bool has_pane = picture_of_pane(docks.alone(), window.session()) != nullptr;
+    const bool has_pane = exported_pane(docks.alone(), window.session()).picture != nullptr;
     if (!docks.has_choices() && (docks.alone().empty() ? is_page : has_pane)) return {};
     return Unexpected{
         QString("--export cannot draw this choice of panes; choose one pane, as with "
@@ -274,6 +274,7 @@ Success play_script(Shell& shell, const Request& request) {
     const std::optional<Layout> layout = debug_layout_of(shell);
     TRY(script.play(request.script));
     const bool is_picture = !wanted.path.empty() && !wanted.path.ends_with(".trace");
+    // With a screenshot, the panes may have been chosen for that.
     if (shell.debug() != nullptr && is_picture && request.screenshot.isEmpty()) {
         const bool has_changed = layout && layout != debug_layout_of(shell);
         TRY(check_exported_panes(*shell.debug(), request.layout || has_changed));

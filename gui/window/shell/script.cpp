@@ -201,7 +201,7 @@ Success Script::write_export() {
         wanted_.time = debug->session().time();
         wanted_.theme = debug->theme();
         wanted_.tr = debug->session().tr;
-        wanted_.pane = picture_of_pane(debug->docks().alone(), debug->session());
+        wanted_.pane = exported_pane(debug->docks().alone(), debug->session());
         wanted_.selected = debug->session().selected;
         const auto written = gui::write_export(debug->session().run(), wanted_);
         if (!written) return Unexpected{shown(written.error())};

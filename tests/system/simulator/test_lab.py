@@ -268,6 +268,21 @@ def test_an_export_has_the_pane_that_is_shown_alone(window, tmp_path):
     assert "HW 0" in picture and "Brokers" not in picture and 'viewBox="0 0 600 360"' in picture
 
 
+def test_the_map_shrinks_as_a_whole_instead_of_being_trimmed(window, tmp_path):
+    window("run.trace --press only-map --size 600x360 --export map.svg")
+
+    assert 'viewBox="0 0 1200 720"' in (tmp_path / "map.svg").read_text()
+
+
+def test_a_frame_of_the_diagram_does_not_depend_on_where_the_window_stands(window, tmp_path):
+    story = f"{ROOT}/tests/gui/stories/acks.scenario --from 1s --to 2s --frames 2 --size 800x450"
+
+    for folder, keys in (("still", "end"), ("back", "end,previous-event")):
+        window(f"{story} --press only-space-time,{keys} --export {folder}/")
+
+    assert (tmp_path / "still/frame-00001.png").read_bytes() == (tmp_path / "back/frame-00001.png").read_bytes()
+
+
 def test_the_diagram_has_the_whole_run_and_its_violation_once(window, tmp_path):
     window("run.trace --press only-space-time --export diagram.svg")
 
