@@ -14,6 +14,10 @@ bool is_of_log(const LogFolder& log, Offset base, LeaderEpoch epoch) {
     return log.seal && log.seal->seal.epochs.epoch_at(base) == epoch;
 }
 
+bool is_segment_with_records(const runtime::DirectoryEntry& entry) {
+    return entry.name.ends_with(".log") && entry.size > 0;
+}
+
 Expected<void, IoError> check_copy(const LogFolder& copy, const LogFolder& own) {
     const auto refuse = [](const LogFolder& log, const char* why) {
         return Unexpected{IoError{.subject = log.path, .detail = why}};
@@ -35,6 +39,16 @@ Expected<CopiedBatches, IoError> salvage_from_folder(const std::string& path,
                                                      const LossPlan& plan) {
     const LogFolder other = TRY(read_log_folder(path, {}));
     TRY(check_copy(other, plan.log));
+    // The folder that stands in for a lost one has no epochs, so it would reject every batch.
+    const auto lacks_epoch = [&](const VerifyFinding& lost) {
+        return !plan.log.seal->seal.epochs.epoch_at(lost.from);
+    };
+    if (std::ranges::any_of(plan.lost, lacks_epoch) &&
+        std::ranges::none_of(plan.log.entries, is_segment_with_records)) {
+        return Unexpected{IoError{.subject = plan.log.path,
+                                  .detail = "it has nothing left to check copies with; replace the "
+                                            "whole folder with the copy, and start its node"}};
+    }
     CopiedBatches found;
     for (const PlannedSegment& segment : other.segments) {
         const bool is_needed = std::ranges::any_of(plan.lost, [&](const VerifyFinding& lost) {

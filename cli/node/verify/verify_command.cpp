@@ -142,7 +142,7 @@ void explain_loss(const LossPlan& plan, std::FILE* out) {
                    *plan.cut);
     // A copy can have a value whose tombstone this replica has removed already.
     if (!plan.copies.empty() && std::ranges::any_of(plan.log.segments, &PlannedSegment::has_gaps))
-        fmt::print(out, "Replicas compact at different times, so deleted keys can come back.\n");
+        fmt::print(out, "If the topic is compacted, deleted keys can come back with the copies.\n");
     if (!plan.doubtful_producers.empty()) {
         fmt::print(out,
                    "The end of a transaction of producer {} may be among the lost records. It then "
@@ -238,10 +238,8 @@ ExitCode run_accept_loss(const VerifyFlags& flags) {
         explain_loss(*plan, out);
         if (!plan->lost.empty() && flags.subjects.size() > 1) {
             fmt::print(out,
-                       "Besides this one, {} searched. Go on only if the partition has no other.\n",
-                       flags.subjects.size() == 2
-                           ? "1 replica was"
-                           : fmt::format("{} replicas were", flags.subjects.size() - 1));
+                       "Searched: {}. Go on only if that includes every other replica.\n",
+                       fmt::join(flags.subjects.begin() + 1, flags.subjects.end(), ", "));
         }
         if (!flags.is_confirmed && !has_confirmed_loss(out))
             return fail_verify("nothing was changed; answer yes, or pass --yes");

@@ -339,6 +339,21 @@ def test_a_log_without_a_seal_takes_copies_after_its_node_has_run(stopped, glass
     assert f"{folder}: " in refusal and "start and stop" in refusal
 
 
+def test_a_lost_folder_is_replaced_by_its_backup_instead_of_being_given_up(stopped, glasslog, tmp_path):
+    folder = stopped.data / "orders-0"
+    backup = shutil.move(folder, tmp_path / "orders-0")
+    stopped.start()
+    eventually(lambda: "damaged" in stopped.run("topic", "describe", "orders").stdout,
+               "the loss is not shown")
+
+    refusal = accept_loss(glasslog, stopped.stop(), backup, code=1).stderr
+    shutil.rmtree(folder)
+    shutil.copytree(backup, folder)
+
+    assert "replace the whole folder" in refusal
+    assert "no damage" in stopped.start().run("verify", "orders").stdout
+
+
 def test_the_operator_is_told_that_a_copy_can_bring_back_a_deleted_key(cluster, glasslog, tmp_path):
     node = cluster(config={"log.cleaner.backoff.ms": 50})
     node.run("topic", "create", "orders", "--config", "segment.ms=1", "--config", "delete.retention.ms=0",
