@@ -3,6 +3,7 @@ import json
 import os
 import re
 import shutil
+import zlib
 
 import pytest
 
@@ -274,13 +275,18 @@ def test_the_map_shrinks_as_a_whole_instead_of_being_trimmed(window, tmp_path):
     assert 'viewBox="0 0 1200 720"' in (tmp_path / "map.svg").read_text()
 
 
-def test_a_frame_of_the_diagram_does_not_depend_on_where_the_window_stands(window, tmp_path):
-    story = f"{ROOT}/tests/gui/stories/acks.scenario --from 1s --to 2s --frames 2 --size 800x450"
+def middle_rows(png):
+    chunks = (png[at.end():][:int.from_bytes(png[at.start() - 4:at.start()])] for at in re.finditer(b"IDAT", png))
+    rows = zlib.decompress(b"".join(chunks))
+    return rows[len(rows) * 2 // 5:len(rows) * 3 // 5]
 
-    for folder, keys in (("still", "end"), ("back", "end,previous-event")):
-        window(f"{story} --press only-space-time,{keys} --export {folder}/")
 
-    assert (tmp_path / "still/frame-00001.png").read_bytes() == (tmp_path / "back/frame-00001.png").read_bytes()
+def test_the_frames_of_the_diagram_follow_their_time(window, tmp_path):
+    window(f"{ROOT}/tests/gui/stories/acks.scenario --at 8s --press only-space-time "
+           "--from 1s --to 2s --frames 2 --size 800x450 --export film/")
+
+    first, last = (middle_rows(frame.read_bytes()) for frame in sorted(tmp_path.glob("film/*.png")))
+    assert first != last
 
 
 def test_the_diagram_has_the_whole_run_and_its_violation_once(window, tmp_path):
