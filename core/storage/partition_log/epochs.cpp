@@ -24,12 +24,13 @@ void PartitionLog::State::assign_epoch(LeaderEpoch epoch, Offset start) {
 // offset. The test `RecordsKeepTheirEpochWhenItContinuesAfterAnEmptyOne` checks it.
 void PartitionLog::State::follow_epoch(const log::BatchFacts& facts) {
     const LeaderEpoch latest = epochs_.latest().value_or(no_leader_epoch);
-    if (facts.leader_epoch == latest || facts.leader_epoch < LeaderEpoch(0)) return;
+    if (facts.leader_epoch == latest) return;
     if (facts.leader_epoch < latest) {
         epochs_.truncate_from_end(facts.base_offset);
         if (stored_epochs_.truncate_from_end(facts.base_offset)) epochs_changed(facts.base_offset);
     }
-    begin_epoch(facts.leader_epoch, facts.base_offset);
+    // The first batches of an old log can lack an epoch. They end an empty one, too.
+    if (facts.leader_epoch >= LeaderEpoch(0)) begin_epoch(facts.leader_epoch, facts.base_offset);
 }
 
 void PartitionLog::State::begin_epoch(LeaderEpoch epoch, Offset start) {
