@@ -99,11 +99,10 @@ const FaultKind& kind_of(FaultOperation operation) {
     return *std::ranges::find(fault_kinds(), operation, &FaultKind::operation);
 }
 
-const FaultKind& reported_kind(const FaultKind& kind) {
-    if (!kind.is_in_world()) return kind;
-    return *std::ranges::find(fault_kinds(), kind.world.is, [](const FaultKind& one) {
-        return one.world.is;
-    });
+std::string_view reported_name(const FaultKind& kind) {
+    if (!kind.is_in_world()) return kind.name;
+    const auto test_of = [](const FaultKind& one) { return one.world.is; };
+    return std::ranges::find(fault_kinds(), kind.world.is, test_of)->name;
 }
 
 bool heals(const Fault& fault) {

@@ -194,8 +194,8 @@ const FaultKind* find_fault_kind(std::string_view name);
 const FaultKind& kind_of(const Fault& fault);
 const FaultKind& kind_of(FaultOperation operation);
 
-// Returns the row under which a report lists the effects of this kind: `crash` for `bounce`.
-const FaultKind& reported_kind(const FaultKind& kind);
+// Returns the name under which a report lists the effects of this kind: `crash` for `bounce`.
+std::string_view reported_name(const FaultKind& kind);
 
 // Returns true if the fault lasts until it is healed.
 bool heals(const Fault& fault);

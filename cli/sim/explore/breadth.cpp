@@ -65,7 +65,7 @@ std::vector<Breadth::Reach> Breadth::reaches(Properties properties) const {
     for (const sim::FaultKind& kind : sim::fault_kinds()) {
         if (kind.in_chaos != nullptr)
             faults.note(std::string(kind.name),
-                        effects_.contains(std::string(reported_kind(kind).name)));
+                        effects_.contains(std::string(reported_name(kind))));
     }
     Reach events{"events", "named events have happened"};
     for (const std::string& word : sim::event_words())

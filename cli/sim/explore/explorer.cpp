@@ -18,7 +18,7 @@ Counts effects_of(const sim::Scenario& requested, const RecordedRun& run) {
     Counts effects;
     for (const sim::Chaos& line : requested.chaos) {
         for (const sim::ChaosKind& kind : line.kinds)
-            effects[fmt::format("random {}", reported_kind(*kind.fault).name)];
+            effects[fmt::format("random {}", reported_name(*kind.fault))];
     }
     const auto add = [&](std::string_view name, std::uint64_t count) {
         if (const auto kind = effects.find(fmt::format("random {}", name)); kind != effects.end())

@@ -107,8 +107,8 @@ std::optional<IoError> DiskLane::background_error() const {
 }
 
 void DiskLane::begin_append(std::uint64_t bytes) {
-    if ((requested_bytes_ += bytes) < measure_at_ || measure_at_.exchange(UINT64_MAX) == UINT64_MAX)
-        return;
+    const std::uint64_t requested = requested_bytes_ += bytes;
+    if (requested < measure_at_ || measure_at_.exchange(UINT64_MAX) == UINT64_MAX) return;
     workers_.submit([this] { ignore(measure(), "the last estimate stays"); });
 }
 

@@ -67,7 +67,7 @@ TEST(FaultCatalogueTest, EveryStructOfTheWorldHasARow) {
         alternatives.insert(fault.index());
 
         // A search counts the effects of a random fault under the name of its struct.
-        EXPECT_EQ(&kind_of(fault), &reported_kind(kind)) << kind.name;
+        EXPECT_EQ(kind_of(fault).name, reported_name(kind)) << kind.name;
     }
 
     EXPECT_EQ(alternatives.size(), std::variant_size_v<Fault>);
