@@ -163,6 +163,12 @@ void StorageChecks::see_opened(Found found) {
     const bool may_be_incomplete =
         found.partition->state.replicas.size() > 1 || !found.replica->wounds.empty();
     if (may_be_incomplete && has_bytes_after(segments, log_end)) return;
+    // A repair in part copies the remaining damage (RepairJob), and a start does not read a sealed
+    // segment. The end of the run inspects it.
+    const auto is_repaired_in_part = [&](const FileSegment& segment) {
+        return !segment.fault.empty() && found.replica->unrepaired_segments.contains(segment.base);
+    };
+    if (std::ranges::any_of(segments, is_repaired_in_part)) return;
     inspect(found, std::move(segments), log_end);
 }
 

@@ -59,6 +59,11 @@ bool is_segment_path(const std::string& path) {
     return path.ends_with(storage::suffix(storage::SegmentFile::log));
 }
 
+std::optional<Offset> base_of_segment(const std::string& path) {
+    const auto name = storage::parse_segment_file_name(path.substr(path.rfind('/') + 1));
+    return name && is_segment_path(path) ? std::optional(name->base) : std::nullopt;
+}
+
 bool has_damaged_file(const DiskImage& disk,
                       const TopicPartition& partition,
                       std::string_view name) {
@@ -146,7 +151,9 @@ void PromiseModel::see_damage(NodeId node, const std::string& path) {
     if (partition == nullptr || !partition->replicas.contains(node) || !is_segment_path(path))
         return;
     if (std::ranges::count(cluster_.world().disk(node).wounds(), path, &Wound::path) == 0) return;
-    partition->replicas.at(node).awaits_repair = true;
+    TrackedReplica& replica = partition->replicas.at(node);
+    replica.awaits_repair = true;
+    if (const auto base = base_of_segment(path)) replica.unrepaired_segments.insert(*base);
     update_outage(*partition);
 }
 
@@ -157,6 +164,7 @@ void PromiseModel::see_repair(NodeId node, const std::string& path) {
     TrackedReplica& replica = partitions_.at(*name).replicas.at(node);
     const bool has_stopped_again = replica.shortage && !replica.wounds.empty();
     if (is_segment_path(path) && !has_stopped_again) replica.awaits_repair = false;
+    if (const auto base = base_of_segment(path)) replica.unrepaired_segments.erase(*base);
     update_outage(partitions_.at(*name));
     if (replica.damage == LossReason::bit_rot && replica.wounds.empty() && !replica.shortage &&
         !replica.has_lost_claims)

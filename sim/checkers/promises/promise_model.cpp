@@ -41,22 +41,34 @@ std::string own_folder_of(const DiskImage& disk, const TrackedPartition& partiti
 
 // The files can differ from what the trace has shown: a failed write can leave whole batches, a
 // power loss can undo a truncation, and the disk can be another one.
+//
+// A damaged segment within the log keeps its batches, because no event shows those that its repair
+// brings back. WithoutWounds cannot always supply them, because a repair in part replaces the file.
 ReplicaLog log_in_files(const DiskImage& disk,
                         const std::string& folder,
-                        const kinds::LogOpened& opened) {
+                        const kinds::LogOpened& opened,
+                        const TrackedReplica& replica) {
+    const ReplicaLog& former = replica.log;
     ReplicaLog log;
     const std::vector<Offset> bases = bases_without_stand_ins(disk, folder);
     for (const Offset base : bases) {
+        const auto next = std::ranges::upper_bound(bases, base);
+        const bool keeps_batches = replica.unrepaired_segments.contains(base) &&
+                                   next != bases.end() &&
+                                   *next <= std::min(former.end, opened.log_end);
         const Bytes bytes =
             *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
         ByteView rest = bytes.view();
         while (const auto batch = protocol::BatchView::read(rest)) {
             // What follows the end of an incomplete log may have any offset.
             if (!log.batches.empty() && log.batches.back().last + 1 >= opened.log_end) break;
+            if (keeps_batches && batch->last_offset() >= former.start) break;
             rest = rest.subspan(batch->size());
             log.batches.push_back(
                 {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
         }
+        if (keeps_batches)
+            log.batches.insert(log.batches.end(), former.from(base), former.from(*next));
     }
     log.cut_to(opened.log_end);
     log.start_at(bases.empty() ? opened.log_start : std::max(opened.log_start, bases.front()));
@@ -320,6 +332,8 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::SegmentsCompacted& e) {
             if (!is_open(e)) return;
             partition->compact(*replica, e.upto);
+            std::erase_if(replica->unrepaired_segments,
+                          [&](Offset base) { return e.base <= base && base < e.upto; });
         });
 }
 
@@ -339,7 +353,8 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     }
     TrackedReplica& replica = replica_of(*partition, node);
     partition->previous_log_start = partition->fate.log_start;
-    partition->reopen(replica, log_in_files(disk, folder, opened), opened.log_start);
+    if (is_other_disk(replica.damage)) replica.unrepaired_segments.clear();
+    partition->reopen(replica, log_in_files(disk, folder, opened, replica), opened.log_start);
     if (!is_metadata) read_limits(*partition, replica);
     if (!open_wounds_.empty()) update_outage(*partition);
     note_uncommitted_markers(*partition, replica, cluster_.world());

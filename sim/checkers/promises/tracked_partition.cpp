@@ -181,10 +181,8 @@ void TrackedPartition::reopen(TrackedReplica& replica, ReplicaLog recovered, Off
     // A replica that syncs each record before it confirms it owes nothing that a power loss takes.
     const bool is_durable = replica.damage == LossReason::power_loss && replica.flush_messages == 1;
     // The files show what a damaged replica had, but not what a replaced disk had.
-    const bool is_other_disk =
-        !spares_synced_data(replica.damage) && replica.damage != LossReason::bit_rot;
-    const bool may_lack =
-        replica.damage && !is_durable && (recovered.end < former.end || is_other_disk);
+    const bool may_lack = replica.damage && !is_durable &&
+                          (recovered.end < former.end || is_other_disk(replica.damage));
     if (may_lack && is_flush_promise_kept(replica, recovered.end) && !replica.shortage) {
         const bool is_own_log = replica.damage != LossReason::clone;
         replica.shortage = {*replica.damage,

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,6 +22,11 @@ namespace glasslog::sim {
 // True if the files have no damage, or only one that takes unsynced data.
 constexpr bool spares_synced_data(std::optional<LossReason> damage) {
     return !damage || damage == LossReason::power_loss || damage == LossReason::failed_sync;
+}
+
+// True if the files are not the ones that the replica has written last.
+constexpr bool is_other_disk(std::optional<LossReason> damage) {
+    return !spares_synced_data(damage) && damage != LossReason::bit_rot;
 }
 
 // Why a replica may lack committed records.
@@ -82,6 +88,9 @@ struct TrackedReplica {
     // Its process has reported a damaged segment, and has neither repaired nor removed one since. A
     // repair in part replaces the file, so `wounds` can be empty.
     bool awaits_repair = false;
+    // The bases of the segments that this or an earlier process has reported as damaged, and none
+    // as repaired.
+    std::set<Offset> unrepaired_segments;
     MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 

@@ -85,6 +85,22 @@ std::set<broker::QuotaKind> quotas_charged_by(const Asked& asked) {
     return {request_microseconds};
 }
 
+// A repair in part leaves a lost or shortened segment too short, and the log gets the rest without
+// an append. So only the later segments can be mirrored. Returns true if any is dropped.
+bool drop_through_short_segment(std::vector<FileSegment>& segments,
+                                const storage::PartitionLog& log) {
+    if (!log.damage() || log.is_incomplete()) return false;
+    Offset short_base = no_offset;
+    for (const storage::SegmentSummary& summary : log.segments()) {
+        const auto file = std::ranges::find(segments, summary.base, &FileSegment::base);
+        if (file == segments.end() || file->batches.empty() || file + 1 == segments.end()) continue;
+        const FileBatch& last = file->batches.back();
+        if (last.position + last.facts.size_bytes < summary.size_bytes) short_base = summary.base;
+    }
+    const auto is_dropped = [&](const FileSegment& one) { return one.base <= short_base; };
+    return std::erase_if(segments, is_dropped) > 0;
+}
+
 }  // namespace
 
 // -------------------------------------------------------------------------- requests and responses
@@ -346,12 +362,13 @@ void ServerWatch::judge_files(ReplicaMirror& mirror, bool is_opened) {
     const bool is_incomplete = replica.log().is_incomplete();
     if (is_incomplete || has_damaged_records(disk, mirror.name()))
         cut_segments(segments, replica.log().log_end());
+    const bool has_hole = drop_through_short_segment(segments, replica.log());
     mirror.load(segments);
     // A repair in part has replaced the file, which can then no longer be shown without its damage.
     const std::optional<storage::Damage>& damage = replica.log().damage();
     const bool is_partly_repaired = damage && damage->extent == storage::DamageExtent::batches &&
                                     !has_damaged_records(disk, mirror.name());
-    if (is_incomplete || is_partly_repaired) return;
+    if (is_incomplete || is_partly_repaired || has_hole) return;
     Complaint complaint =
         is_opened ? judge_checkpoints(replica, past, restart_markers_, disk) : Complaint();
     if (!complaint && !segments.empty()) complaint = judge_recovery(mirror, segments, past, disk);
