@@ -71,6 +71,16 @@ bool has_damaged_file(const DiskImage& disk,
     return has_open_wound(disk, [&](const std::string& path) { return path.ends_with(ending); });
 }
 
+// A power loss can leave a log that was never synced with only its topic id. If that is damaged,
+// the folder looks like one that has lost its records. A sole replica then refuses all requests;
+// see "The only replica is damaged" in docs/reference/limitations.md.
+bool takes_last_file(const DiskImage& disk, const Wound& wound) {
+    if (!wound.path.ends_with(storage::partition_metadata_name)) return false;
+    const std::string folder = wound.path.substr(0, wound.path.rfind('/'));
+    return bases_in(disk, folder, storage::SegmentFile::log).empty() &&
+           !disk.find(fmt::format("{}/{}", folder, storage::seal_file_name));
+}
+
 }  // namespace
 
 bool PromiseModel::is_rotten(NodeId machine) const {
@@ -91,7 +101,14 @@ void PromiseModel::see_wounds(NodeId node) {
     if (disk.wounds().empty() && !open_wounds_.contains(node)) return;
     std::set<FaultId> open;
     for (const Wound& wound : disk.wounds()) {
-        if (disk.is_open(wound)) open.insert(wound.fault);
+        if (!disk.is_open(wound)) continue;
+        open.insert(wound.fault);
+        if (!takes_last_file(disk, wound)) continue;
+        const auto name = partition_in_path(wound.path);
+        TrackedPartition* const partition =
+            name ? partition_of(name->topic, name->partition) : nullptr;
+        if (partition != nullptr && partition->replicas.contains(node))
+            partition->replicas.at(node).has_lost_all_files = true;
     }
     if (open == open_wounds_[node]) return;
     const std::set<FaultId> known = std::exchange(open_wounds_[node], open);
@@ -144,14 +161,16 @@ void PromiseModel::see_wound(NodeId node, const Wound& wound) {
     partition->damage(replica, LossReason::bit_rot);
 }
 
-// A report counts only for a file that a fault has damaged.
+// A report counts only for a file that a fault has damaged, or for a folder with no intact file.
 void PromiseModel::see_damage(NodeId node, const std::string& path) {
     const auto name = partition_in_path(path);
     TrackedPartition* const partition = name ? partition_of(name->topic, name->partition) : nullptr;
     if (partition == nullptr || !partition->replicas.contains(node) || !is_segment_path(path))
         return;
-    if (std::ranges::count(cluster_.world().disk(node).wounds(), path, &Wound::path) == 0) return;
     TrackedReplica& replica = partition->replicas.at(node);
+    if (!replica.has_lost_all_files &&
+        std::ranges::count(cluster_.world().disk(node).wounds(), path, &Wound::path) == 0)
+        return;
     replica.awaits_repair = true;
     if (const auto base = base_of_segment(path)) replica.unrepaired_segments.insert(*base);
     update_outage(*partition);

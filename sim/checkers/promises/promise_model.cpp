@@ -297,6 +297,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             if (!is_open(e) || (replica->leads() && e.leader == replica->broker &&
                                 e.leader_epoch == replica->log.leader_epoch))
                 return;
+            replica->has_lost_all_files = false;
             replica->log.leader = e.leader;
             replica->log.leader_epoch = e.leader_epoch;
             if (replica->leads()) see_leader(*partition, *replica);

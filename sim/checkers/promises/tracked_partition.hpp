@@ -91,6 +91,7 @@ struct TrackedReplica {
     // The bases of the segments that this or an earlier process has reported as damaged, and none
     // as repaired.
     std::set<Offset> unrepaired_segments;
+    bool has_lost_all_files = false;  // it has taken no role since its folder had nothing intact
     MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 
