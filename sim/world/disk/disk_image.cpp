@@ -22,22 +22,38 @@ std::string_view take_path_name(std::string_view& path) {
     return {};
 }
 
-// A repair that finds only the first damaged batches copies the others as they are. The rest of the
-// wound then belongs to the file `id`, whose content is `copy`.
-void follow_repair(Wound& wound, ByteView damaged, ByteView copy, InodeId id) {
-    if (wound.sort != Wound::Sort::changed || wound.is_overwritten || wound.former_file ||
-        damaged.size() != copy.size() || wound.end > copy.size() || wound.end <= wound.begin)
-        return;
-    const auto begin = static_cast<std::size_t>(wound.begin);
-    const ByteView present = copy.subspan(begin, static_cast<std::size_t>(wound.end) - begin);
-    const auto repaired = static_cast<std::size_t>(
-        std::ranges::mismatch(present, wound.former_bytes.view()).in1 - present.begin());
-    const ByteView rest = present.subspan(repaired);
-    if (rest.empty() || !std::ranges::equal(rest, damaged.subspan(begin + repaired, rest.size())))
-        return;
-    wound.file = id;
-    wound.begin += repaired;
-    wound.former_bytes = wound.former_bytes.slice(repaired, wound.former_bytes.size() - repaired);
+// Returns the first byte of `copy` that is still damaged as in `original`, or else its size.
+std::uint64_t first_unrepaired(DiskImage& disk, InodeId original, InodeId copy) {
+    const Bytes present = disk.read(copy, 0, SIZE_MAX);
+    const Bytes damaged = disk.read(original, 0, SIZE_MAX);
+    const WithoutWounds without(disk);
+    const Bytes sound = disk.read(original, 0, SIZE_MAX);
+    std::size_t first = present.size();
+    if (damaged.size() != present.size() || sound.size() != present.size()) return first;
+    for (std::size_t at = first; at-- > 0 && present.view()[at] == damaged.view()[at];) {
+        if (present.view()[at] != sound.view()[at]) first = at;
+    }
+    return first;
+}
+
+// A repair that finds only the first damaged batches copies the others as they are. The rest of
+// each wound then belongs to the copy.
+void follow_repair(DiskImage& disk, std::vector<Wound>& wounds, InodeId original, InodeId copy) {
+    const auto is_planted = [&](const Wound& wound) {
+        return wound.file == original && wound.former_file && !wound.is_overwritten;
+    };
+    const std::uint64_t first = first_unrepaired(disk, original, copy);
+    if (first == disk.size(copy) || std::ranges::any_of(wounds, is_planted)) return;
+    for (Wound& wound : wounds) {
+        if (wound.file != original || wound.sort != Wound::Sort::changed || wound.is_overwritten ||
+            wound.end <= first)
+            continue;
+        const auto repaired = static_cast<std::size_t>(first - std::min(first, wound.begin));
+        wound.file = copy;
+        wound.begin += repaired;
+        wound.former_bytes =
+            wound.former_bytes.slice(repaired, wound.former_bytes.size() - repaired);
+    }
 }
 
 std::size_t inode_index(InodeId id) {
@@ -136,14 +152,8 @@ Expected<void, IoError> DiskImage::rename(const std::string& from, const std::st
         }
     }
     remember(to, target.inode);
-    // With several wounds, the former bytes of one may be the damage of another.
-    if (from.ends_with(".repair.tmp") && target.inode != nothing &&
-        std::ranges::count(wounds_, target.inode, &Wound::file) == 1) {
-        follow_repair(*std::ranges::find(wounds_, target.inode, &Wound::file),
-                      file(target.inode).bytes,
-                      file(source.inode).bytes,
-                      source.inode);
-    }
+    if (from.ends_with(".repair.tmp") && target.inode != nothing)
+        follow_repair(*this, wounds_, target.inode, source.inode);
     if (from.ends_with("-future") && is_directory(source.inode)) follow_copy(source.inode, to);
     apply(
         {{source.directory, source.name, nothing}, {target.directory, target.name, source.inode}});
