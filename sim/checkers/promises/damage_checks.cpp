@@ -63,6 +63,20 @@ auto segment_file_of(const Wound& wound) {
     return storage::parse_segment_file_name(wound.path.substr(wound.path.rfind('/') + 1));
 }
 
+// A start lists the producer snapshots between the first segment and the newest snapshot, which
+// counts as meeting a short one. But it need not read them; that is left to the scrubber.
+bool is_left_to_scrubber(const DiskImage& disk, const Wound& wound) {
+    using storage::SegmentFile;
+    const auto name = segment_file_of(wound);
+    if (!name || name->kind != SegmentFile::snapshot || wound.sort != Wound::Sort::cut ||
+        !disk.is_open(wound))
+        return false;
+    const std::string folder = storage::parent_of(wound.path);
+    const auto bases = bases_in(disk, folder, SegmentFile::log);
+    return !bases.empty() && bases.front() < name->base &&
+           name->base < bases_in(disk, folder, SegmentFile::snapshot).back();
+}
+
 auto seal_in(const DiskImage& disk, const std::string& folder) {
     const auto text = disk.contents(fmt::format("{}/{}", folder, storage::seal_file_name));
     return storage::decode_seal(text ? text->view() : ByteView());
@@ -227,6 +241,7 @@ void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
             see_recovery(node, {e.topic, e.partition}, e.from);
         },
         [&](const kinds::SegmentsCompacted& e) { see_merged(node, e); },
+        [&](const kinds::SegmentDeleted& e) { see_expired(node, e); },
         [&](const kinds::LogTruncated& e) { see_discarded(node, {e.topic, e.partition}, e.to); },
         [&](const kinds::PartitionDeleted& e) {
             see_discarded(node, {e.topic, e.partition}, Offset(INT64_MAX));
@@ -345,6 +360,23 @@ void DamageChecks::see_merged(NodeId node, const trace::kinds::SegmentsCompacted
     }
 }
 
+// The scrubber reads a snapshot with the segment that ends there. Without that segment, only the
+// next start reads it.
+void DamageChecks::see_expired(NodeId node, const trace::kinds::SegmentDeleted& deleted) {
+    const DiskImage& disk = world_.disk(node);
+    for (const Wound& wound : disk.wounds()) {
+        Case& known = cases_[node][wound.fault];
+        if (!known.awaits_scrubber ||
+            partition_in_path(wound.path) != TopicPartition{deleted.topic, deleted.partition})
+            continue;
+        const auto bases =
+            bases_in(disk, storage::parent_of(wound.path), storage::SegmentFile::log);
+        const auto next = std::ranges::upper_bound(bases, deleted.base);
+        if (next == bases.end() || segment_file_of(wound)->base <= *next)
+            known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
+    }
+}
+
 void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Offset from) {
     const DiskImage& disk = world_.disk(node);
     for (const Wound& wound : disk.wounds()) {
@@ -365,6 +397,7 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
         Case& known = cases_[node][wound.fault];
         known.is_opening = known.is_only_listed = false;
         known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
+        known.awaits_scrubber = is_left_to_scrubber(world_.disk(node), wound);
         const auto name = segment_file_of(wound);
         if (partition.topic == metadata_topic && wound.sort == Wound::Sort::missing && name &&
             name->base < start)
@@ -400,7 +433,8 @@ void DamageChecks::see_discarded(NodeId node, const TopicPartition& partition, O
                                    wound.path.ends_with("index");
         // A start lists the folder of a replica that has moved away, but deletes it unopened.
         const bool is_unopened = is_deleted && known.is_only_listed;
-        if (is_cut_off || is_made_again || is_unopened)
+        const bool is_unscrubbed = known.awaits_scrubber && (is_deleted || !disk.is_open(wound));
+        if (is_cut_off || is_made_again || is_unopened || is_unscrubbed)
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         if (disk.find(wound.path)) continue;
         if (known.synced_end <= next) known.synced_end.reset();

@@ -39,6 +39,7 @@ private:
         bool is_opening = false;             // the running one has not opened its log yet
         bool is_only_listed = false;         // nor has it begun to recover the log
         bool is_unread_by_start = false;     // that log was opened without meeting it
+        bool awaits_scrubber = false;        // or it had to list this snapshot, but not to read it
         std::uint64_t forgiven_effects = 0;  // processes that met it have ended before a report
 
         // The only copy of a log had synced the records below this; empty if there are others.
@@ -55,6 +56,7 @@ private:
     void see_opened(NodeId node, const TopicPartition& partition, Offset start);
     void see_recovery(NodeId node, const TopicPartition& partition, Offset from);
     void see_merged(NodeId node, const trace::kinds::SegmentsCompacted& swap);
+    void see_expired(NodeId node, const trace::kinds::SegmentDeleted& deleted);
     void see_discarded(NodeId node, const TopicPartition& partition, Offset next);
     void see_end(NodeId node);
     void see_leader(NodeId node, const trace::kinds::LeaderChanged& change);
