@@ -1,6 +1,7 @@
 #include "sim/checkers/promises/retention_checks.hpp"
 
 #include "core/metadata/configs/configs.hpp"
+#include "core/replication/tiered/metadata_records.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
 
@@ -22,6 +23,18 @@ bool may_be_compacted_away(const PartitionFate& fate, const CommittedBatch& batc
         return record.timestamp_ms == batch.facts.max_timestamp.milliseconds() &&
                fate.may_be_compacted(record.offset);
     });
+}
+
+// True if the partition of __remote_log_metadata that describes the segments of `partition` may
+// stay unavailable after all faults are healed.
+bool has_store_metadata_outage(const PromiseModel& model, const TrackedPartition& partition) {
+    const metadata::Topic* const topic = model.image()->find_topic(remote_log_metadata_topic);
+    if (topic == nullptr) return false;
+    const PartitionIndex index =
+        replication::metadata_partition_of({partition.topic_id, partition.name.partition},
+                                           topic->partitions.size());
+    const auto found = model.partitions().find({topic->name, index});
+    return found != model.partitions().end() && found->second.fate.outage.has_value();
 }
 
 }  // namespace
@@ -205,8 +218,11 @@ void RetentionChecks::conclude() {
         const auto leader = partition.replicas.find(partition.leader);
         if (leader == partition.replicas.end()) continue;
         // A replica that does not lead serves nobody, and keeps the start of its last checkpoint.
+        // A leader keeps it too while it cannot learn which segments the store has, because
+        // retention then pauses (docs/reference/limitations.md, "Tiered storage").
         const TrackedReplica& last = leader->second;
-        const Offset deleted_end = last.leads() ? Offset(0) : partition.fate.log_start;
+        const bool must_catch_up = last.leads() && !has_store_metadata_outage(model_, partition);
+        const Offset deleted_end = must_catch_up ? Offset(0) : partition.fate.log_start;
         check_store(partition, std::max(last.log_start, deleted_end));
     }
 }
