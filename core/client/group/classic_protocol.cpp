@@ -23,6 +23,12 @@ bool is_returning_leader(const protocol::JoinGroupResponse& response, const Grou
            response.leader.starts_with(*config.instance_id + "-");
 }
 
+// True if JoinGroup is likely to meet this error again, as it does in a full group.
+bool is_lasting_refusal(WireError code) {
+    return code != WireError::none && code != WireError::rebalance_in_progress &&
+           !protocol::is_retriable(code);
+}
+
 }  // namespace
 
 ClassicProtocol::ClassicProtocol(Membership& membership)
@@ -141,6 +147,12 @@ void ClassicProtocol::joined(const Expected<protocol::JoinGroupResponse, ClientE
         join_patience_ = 1;
         state_.member_id = response->member_id;
         return finish({});
+    }
+    // A cooperative member keeps its partitions while it joins. If the group turns it away, they go
+    // to others, and it sends no heartbeat that would reveal this.
+    if (response && is_lasting_refusal(response->error_code) && !state_.owned.empty() &&
+        state_.standing == Standing::active) {
+        state_.standing = Standing::removed;
     }
     if (const auto result = group_.link.check(response); !result) return finish(result);
     // A static member stays in the group when it misses a rebalance, but its partitions can move.
