@@ -1,6 +1,7 @@
 #include "sim/checkers/log_on_disk.hpp"
 
 #include "core/log/batch_facts.hpp"
+#include "core/protocol/batch/record_batch.hpp"
 
 #include <fmt/format.h>
 
@@ -16,6 +17,16 @@ std::uint64_t digest_of(ByteView batch) {
 bool is_lost(const DiskImage& disk, InodeId file) {
     return std::ranges::any_of(disk.wounds(),
                                [file](const Wound& wound) { return wound.former_file == file; });
+}
+
+// Recovery cuts off a batch that a power loss has torn. If a fault takes those bytes away first,
+// the node never gets to cut them, and only the checkers still see them. In a file without a wound,
+// a torn batch is the node's mistake, so it is read and compared.
+bool is_torn_behind_wound(const DiskImage& disk, InodeId file, ByteView batch) {
+    const bool is_wounded = std::ranges::any_of(disk.wounds(), [&](const Wound& wound) {
+        return wound.former_file.value_or(wound.file) == file && disk.is_open(wound);
+    });
+    return is_wounded && !protocol::BatchView::read(batch)->is_crc_right();
 }
 
 // The checkers also see lost files. A lost segment is left out once a snapshot reaches the next
@@ -78,7 +89,7 @@ void LogOnDisk::read_file(const DiskImage& disk, InodeId file, const CommittedPr
     ByteView rest = bytes.view();
     while (!rest.empty()) {
         const auto facts = log::read_facts(rest);
-        if (!facts) return;
+        if (!facts || is_torn_behind_wound(disk, file, rest)) return;
         LoggedBatch batch;
         batch.base = facts->base_offset;
         batch.end = facts->last_offset + 1;
