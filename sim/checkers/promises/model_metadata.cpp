@@ -126,7 +126,12 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     const bool keeps_member = change.before.leader == no_node && !change.before.isr.empty();
     const bool has_elr =
         image_->features.contains(std::string(metadata::elr_version)) && !keeps_member;
-    partition.compares_logs = state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
+    // A leader is judged by the rules of its election, although it may take over only after an
+    // upgrade or a reassignment has changed them.
+    if (change.before.leader == no_node || state.leader_epoch != change.before.leader_epoch) {
+        partition.compares_logs =
+            state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
+    }
     partition.was_elected_uncleanly = history_.operations().may_elect_uncleanly(partition.name);
     const Instant now = cluster_.world().now();
     if (change.before.leader != no_node) partition.leaderless_since = now;
