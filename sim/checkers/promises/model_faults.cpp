@@ -34,6 +34,12 @@ void mark_as_forged(Promises& promises, const Scenario& setup, const std::string
     }
 }
 
+bool is_registered_at(const metadata::Image& image, NodeId id, const std::string& host) {
+    const metadata::Broker* const broker = image.find_broker(id);
+    return broker != nullptr &&
+           std::ranges::count(broker->endpoints, host, &metadata::ListenerEndpoint::host) > 0;
+}
+
 }  // namespace
 
 std::int64_t PromiseModel::timestamp_lead_ms() const {
@@ -218,9 +224,18 @@ void PromiseModel::see_clone(NodeId copy) {
 }
 
 // A broker opens its logs when it is registered. Any other machine with its id then falls behind.
-// One without an open log still waits for its registration, and can take over later.
+// One without an open log still waits for its registration, and can take over later. In KRaft, a
+// process that has lost its registration still opens new logs, but fetches nothing.
 void PromiseModel::supersede(NodeId node) {
-    const Machine& present = machine_of(node);
+    Machine& present = machine_of(node);
+    const auto has_its_place = [&](const auto& other) {
+        return other.first != node &&
+               is_registered_at(*image_, present.broker, cluster_.world().name_of(other.first));
+    };
+    if (!cluster_.setup().is_zookeeper_mode && std::ranges::any_of(machines_, has_its_place)) {
+        present.is_superseded = true;
+        damage_all(node, LossReason::clone);
+    }
     if (present.is_superseded) return;
     for (auto& [other, machine] : machines_) {
         if (other == node || machine.broker != present.broker || machine.is_superseded) continue;

@@ -350,13 +350,15 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     if (!is_metadata) {
         const Uuid id = topic_id_in(disk, folder).value_or(partition->topic_id);
         if (id != partition->topic_id) return;
-        supersede(node);
     }
     TrackedReplica& replica = replica_of(*partition, node);
     partition->previous_log_start = partition->fate.log_start;
     if (is_other_disk(replica.damage)) replica.unrepaired_segments.clear();
     partition->reopen(replica, log_in_files(disk, folder, opened, replica), opened.log_start);
-    if (!is_metadata) read_limits(*partition, replica);
+    if (!is_metadata) {
+        supersede(node);
+        read_limits(*partition, replica);
+    }
     if (!open_wounds_.empty()) update_outage(*partition);
     note_uncommitted_markers(*partition, replica, cluster_.world());
 }
