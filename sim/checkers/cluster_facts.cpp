@@ -94,10 +94,13 @@ QueueRules ClusterFacts::queue_rules(NodeId broker, const std::string& group) {
     return rules;
 }
 
-bool ClusterFacts::verifies_transactions() {
-    return std::ranges::all_of(cluster_.configs(), [](const auto& entry) {
-        return entry.second.get(settings::transaction_partition_verification_enable);
-    });
+bool ClusterFacts::verifies_transactions(NodeId broker) {
+    auto& program = dynamic_cast<BrokerProgram&>(*cluster_.world().program(broker));
+    for (std::int32_t i = 0; i < program.reactor(0).runtime().reactor_count; ++i) {
+        const broker::Reactor& reactor = program.reactor(static_cast<std::size_t>(i));
+        if (!reactor.setting(settings::transaction_partition_verification_enable)) return false;
+    }
+    return true;
 }
 
 }  // namespace glasslog::sim

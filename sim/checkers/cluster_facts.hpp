@@ -23,7 +23,7 @@ public:
     bool has_former_topic(NodeId broker, const std::string& topic) override;
     GroupLimits group_limits(NodeId broker, const std::string& group) override;
     QueueRules queue_rules(NodeId broker, const std::string& group) override;
-    bool verifies_transactions() override;
+    bool verifies_transactions(NodeId broker) override;
 
 private:
     metadata::ImagePtr image_of(NodeId broker);

@@ -16,6 +16,11 @@ namespace glasslog::sim {
 
 // --- excuses ------------------------------------------------------------------------------------
 
+void TransactionChecks::excuse(ProducerId producer, const std::string& reason) {
+    excuses_.try_emplace(producer, reason);
+    history_.transactions().excuse(producers_.at(producer).transactional_id, reason);
+}
+
 // The ledger has every batch that was ever committed, so it differs from a log that has lost some.
 Evidence TransactionChecks::evidence_in(const Partition& where,
                                         ProducerId producer,
@@ -36,6 +41,8 @@ Evidence TransactionChecks::evidence_in(const Partition& where,
     }
     if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
     evidence.excuse = loss || owner == nullptr ? excuse_for(loss) : owner->excuse;
+    if (evidence.excuse.empty() && excuses_.contains(producer))
+        evidence.excuse = excuses_.at(producer);
     return evidence;
 }
 
@@ -134,6 +141,10 @@ void TransactionChecks::see(NodeId node, const trace::AnyKind& kind) {
                                       : open->second.started;
             timeouts_[open->first] = {{e.producer_id, e.producer_epoch}, time};
         },
+        [&](const kinds::TransactionalBatch& e) {
+            if (of(e).replicas[node].is_leader && !brokers().verifies_transactions(node))
+                of(e).unverified.emplace(e.producer_id, e.base);
+        },
         [&](const kinds::MarkerAppended& e) { see_appended(of(e), e); });
 }
 
@@ -148,10 +159,8 @@ void TransactionChecks::see_appended(Partition& where, const trace::kinds::Marke
     const bool may_be_of_operator =
         marker.result == trace::MarkerResult::abort &&
         history_.operations().may_have_aborted(where.name, marker.producer_id);
-    if (may_be_of_operator) {
-        history_.transactions().excuse(producer.transactional_id,
-                                       "an operator has aborted a transaction in one partition");
-    }
+    if (may_be_of_operator)
+        excuse(marker.producer_id, "an operator has aborted a transaction in one partition");
     // No mistake of a client can cause a marker without a decision.
     note(property::decision_durable,
          where,
@@ -229,10 +238,12 @@ void TransactionChecks::see_batch(Partition& where, const log::BatchFacts& facts
     if (is_first && where.incarnation > 0 && !where.is_ambiguous)
         where.is_ambiguous = brokers().has_former_topic(no_node, where.name.topic);
     const auto outside = added_before_data(producer, where.name, facts);
-    if (outside && !brokers().verifies_transactions()) {
-        history_.transactions().excuse(producer.transactional_id,
-                                       "transaction.partition.verification.enable is false");
-    }
+    // Only the verification stops a late batch (KIP-890). A batch is also late if it follows its
+    // marker while the coordinator still waits for other markers.
+    const bool follows_marker =
+        is_prepared(producer.stored.phase) && where.last_ended[id] == producer.number;
+    if (where.unverified.erase({id, facts.base_offset}) > 0 && (outside || follows_marker))
+        excuse(id, "transaction.partition.verification.enable is false");
     note(property::added_before_data, where, id, outside);
     if (is_first) return;
     note(property::marker_matches_decision,
@@ -268,6 +279,7 @@ void TransactionChecks::see_marker(Partition& where,
     }
     where.ledger.coordinator_epochs[id] = facts.marker->coordinator_epoch;
     where.last_markers[id] = facts.base_offset;
+    where.last_ended[id] = producers_[id].number;
 }
 
 void TransactionChecks::check_stable_offsets(Partition& where) {

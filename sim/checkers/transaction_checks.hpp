@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -77,6 +78,11 @@ private:
         PartitionLedger ledger = {};
         std::map<NodeId, Replica> replicas = {};
         std::map<ProducerId, Offset> last_markers = {};
+        std::map<ProducerId, std::int64_t> last_ended = {};  // the numbers are as in ProducerLedger
+
+        // The batches that a leader has appended with its verification turned off. The setting can
+        // change before they are committed.
+        std::set<std::pair<ProducerId, Offset>> unverified = {};
         std::int32_t incarnation = 0;  // as in TopicFate
 
         // A transaction has begun while a broker still had the deleted topic with this name. A
@@ -105,6 +111,9 @@ private:
     std::optional<LossReason> outage_of(const ProducerLedger& producer) const;
     GroupExcuses excuses_of(const std::string& group, const TopicPartition& partition) const;
 
+    // The producer need not be a client of the history; that of a `drift` load is not.
+    void excuse(ProducerId producer, const std::string& reason);
+
     // producer: no_producer_id if the comparison is about all transactions of the partition.
     Evidence evidence_in(const Partition& where,
                          ProducerId producer,
@@ -125,6 +134,7 @@ private:
     const PromiseModel& model_;
     Reporter report_;
     ProducerLedgers producers_;
+    std::map<ProducerId, std::string> excuses_;
     coordinator::transaction::Transactions states_;  // as committed, by transactional id
 
     // The last abort that a timer has proposed for each id: its producer, and its time. If the

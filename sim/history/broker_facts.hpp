@@ -48,8 +48,9 @@ public:
     // The broker must be leading a share partition.
     virtual QueueRules queue_rules(NodeId broker, const std::string& group) = 0;
 
-    // False if a broker has transaction.partition.verification.enable=false.
-    virtual bool verifies_transactions() = 0;
+    // False if transaction.partition.verification.enable is false on the broker at this moment. The
+    // broker must be leading a partition.
+    virtual bool verifies_transactions(NodeId broker) = 0;
 };
 
 }  // namespace glasslog::sim

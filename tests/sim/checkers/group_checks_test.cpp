@@ -31,7 +31,7 @@ public:
         return {.delivery_count_min = 3, .is_read_committed = false};
     }
 
-    bool verifies_transactions() override { return true; }
+    bool verifies_transactions(NodeId /*broker*/) override { return true; }
 };
 
 // The members a and b are in generation 2. a owns t-0, and its commit of offset 5 is acknowledged.
