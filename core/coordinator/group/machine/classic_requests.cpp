@@ -31,9 +31,13 @@ Status check_join_request(const Step& step, const JoinGroupRequest& request) {
     const ClassicOptions& limits = step.options.classic;
     if (session < limits.session_timeout_min || session > limits.session_timeout_max)
         return fail(WireError::invalid_session_timeout);
-    // This id is from a group that has ended. The error makes the client drop its partitions.
-    // check_identity() would return it too, but only after the limits for new members.
-    if (step.is_new && !request.member_id.empty()) return fail(WireError::unknown_member_id);
+    // Suppose that a cooperative member was removed, or its group has ended. UNKNOWN_MEMBER_ID
+    // makes it drop its partitions. After the retriable error of the memory limit, it would go on
+    // reading beside their new owner. So its id is checked before that limit.
+    const bool claims_membership =
+        !request.member_id.empty() && !step.group.classic.pending.contains(request.member_id);
+    if (claims_membership && (step.is_new || step.is_full))
+        TRY(check_identity(step.group, {request.member_id, request.group_instance_id}));
     if (request.protocol_type.empty() || request.protocols.empty())
         return fail(WireError::inconsistent_group_protocol);
     return check_growth(step,

@@ -95,6 +95,10 @@ Status check_beat(const Step& step, const Beat& beat) {
                     fmt::format("The assignor {} is not in group.consumer.assignors.",
                                 *beat.server_assignor));
     }
+    return {};
+}
+
+Status check_subscription(const Step& step, const Beat& beat) {
     TRY(check_member_size(step, beat));
     const std::string regex = beat.subscribed_topic_regex.value_or("");
     if (regex.empty() || step.group.stored.subscribed_regexes.contains(regex)) return {};
@@ -221,9 +225,7 @@ Status handle(Step& step, const Beat& request) {
     if (step.group.type() != GroupType::classic) TRY(check_type(step, GroupType::consumer));
     const Identity who{request.member_id.empty() ? step.context.random.text() : request.member_id,
                        request.instance_id};
-    if (request.member_epoch == joins) {
-        TRY(admit(step, who));
-    } else {
+    if (request.member_epoch != joins) {
         // A member that was expelled before its group became classic again must rejoin, not end.
         if (step.is_new) return group_not_found(step);
         const auto member = step.group.stored.members.find(who.member_id);
@@ -231,6 +233,10 @@ Status handle(Step& step, const Beat& request) {
         if (!step.group.is_consumer_group() || member->second.classic_member_metadata)
             return fail(WireError::unknown_member_id, "The member uses the classic protocol.");
     }
+    // The error of the memory limit is retriable, so a removed member that got it would keep its
+    // partitions. Its id is therefore checked first.
+    TRY(check_subscription(step, request));
+    if (request.member_epoch == joins) TRY(admit(step, who));
     if (request.member_epoch < joins) {
         leave(step, request);
         return {};

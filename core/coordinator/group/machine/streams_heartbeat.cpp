@@ -362,10 +362,12 @@ Status handle(Step& step, const StreamsBeat& request) {
     if (request.active_tasks)
         reported = RoleTasks{from_task_list(*request.active_tasks),
                              from_task_list(*request.standby_tasks)};
+    // The error of the memory limit is retriable, so a removed member that got it would keep its
+    // tasks. Its id is therefore checked first.
+    if (request.member_epoch != joins) TRY(check_streams_member(step, request, reported));
     if (const StreamsMember sent = updated_member(step, request); sent != row_or_empty(members, id))
         TRY(check_growth(step, {encoded_bytes(row_or_empty(members, id)), encoded_bytes(sent)}));
-    TRY(request.member_epoch == joins ? admit_to_streams_group(step, request)
-                                      : check_streams_member(step, request, reported));
+    if (request.member_epoch == joins) TRY(admit_to_streams_group(step, request));
     if (request.shutdown_application && !step.group.streams.shutdown_by)
         step.group.streams.shutdown_by = id;
     if (request.member_epoch < joins) {

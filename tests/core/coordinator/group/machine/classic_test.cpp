@@ -158,6 +158,23 @@ TEST_F(ClassicGroupTest, ServesOnlyItsMembersAtTheMemoryLimit) {
     EXPECT_EQ(commit(first, 1), WireError::none);
 }
 
+TEST_F(ClassicGroupTest, ARemovedMemberLearnsOfItsRemovalAtTheMemoryLimit) {
+    Options options = lab_options();
+    options.memory_bytes_max = 10'000;
+    lab = GroupLab(options);
+    form_pair();
+    lab.send(protocol::LeaveGroupRequest{.members = {{second}}});
+    protocol::JoinGroupRequest large = join_request(second);
+    large.protocols.push_back({"other", Bytes::from(std::vector<std::uint8_t>(10'000))});
+
+    for (int i = 0; i < 100; ++i)
+        lab.send(join_request(""));
+
+    EXPECT_EQ(lab.error_of(join_request("")), WireError::coordinator_not_available);
+    EXPECT_EQ(lab.error_of(join_request(second)), WireError::unknown_member_id);
+    EXPECT_EQ(lab.error_of(large), WireError::unknown_member_id);
+}
+
 // KAFKA-12759.
 TEST_F(ClassicGroupTest, RebalancesIfAStaticMemberReturnsWithOtherTopics) {
     lab.send(lab.sync_request(joined(lab.send(join_without_topics("host-1")))));

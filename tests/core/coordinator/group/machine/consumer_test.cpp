@@ -257,6 +257,17 @@ TEST_F(ConsumerGroupTest, ARackCannotGrowAtTheMemoryLimit) {
     EXPECT_EQ(lab.error_of(larger), WireError::coordinator_not_available);
 }
 
+TEST_F(ConsumerGroupTest, ARemovedMemberLearnsOfItsRemovalAtTheMemoryLimit) {
+    lab = GroupLab({.memory_bytes_max = 1});
+    lab.beat(joining_beat("a"));
+    Beat with_regex = owning_beat("removed", 1, orders({0}));
+    with_regex.subscribed_topic_regex = "ord.*";
+
+    EXPECT_EQ(lab.error_of(with_regex), WireError::unknown_member_id);
+    EXPECT_EQ(lab.error_of(join_request("removed")), WireError::unknown_member_id);
+    EXPECT_EQ(lab.error_of(join_request("")), WireError::coordinator_not_available);
+}
+
 TEST_F(ConsumerGroupTest, LimitsTheTotalSizeOfItsRegularExpressions) {
     const auto join = [this](const std::string& member) {
         Beat beat = joining_beat(member);
