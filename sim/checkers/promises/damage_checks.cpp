@@ -213,6 +213,22 @@ bool is_superseded_snapshot(const DiskImage& disk, const std::string& path) {
            });
 }
 
+// A crash can interrupt the deletion of a segment, and a power loss can bring back its indexes and
+// its snapshot. The seal no longer describes these files, and a start has no use for them.
+bool is_left_from_deletion(const DiskImage& disk, const Wound& wound) {
+    using storage::SegmentFile;
+    const auto name = segment_file_of(wound);
+    if (!name || name->kind == SegmentFile::log) return false;
+    const std::string folder = storage::parent_of(wound.path);
+    const auto decoded = seal_in(disk, folder);
+    const Offset first = decoded ? decoded->seal.first_base : storage::withdrawn_base;
+    if (first != storage::withdrawn_base && name->base < first) return true;
+    const std::string segment =
+        fmt::format("{}/{}", folder, storage::segment_file_name(name->base, SegmentFile::log));
+    return name->kind != SegmentFile::snapshot && !disk.find(segment) &&
+           !has_open_wound(disk, segment);
+}
+
 }  // namespace
 
 // `fault` completes a sentence about the file, and is null if the property holds.
@@ -319,6 +335,7 @@ void DamageChecks::see_start(NodeId node) {
         if (is_unmet && wound.sort != Wound::Sort::changed &&
             is_superseded_snapshot(disk, wound.path))
             known.forgiven_effects = UINT64_MAX;
+        if (is_unmet && is_left_from_deletion(disk, wound)) known.forgiven_effects = UINT64_MAX;
     }
 }
 
