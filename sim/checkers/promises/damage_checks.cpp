@@ -401,7 +401,8 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Of
         Case& known = cases_[node][wound.fault];
         known.is_opening = disk.is_open(wound);
         known.is_only_listed = false;
-        if (may_await_close(disk, wound) || may_await_flush(disk, wound, from))
+        if (may_await_close(disk, wound) || may_await_flush(disk, wound, from) ||
+            (known.is_opening && may_lag(disk, wound)))
             known.forgiven_effects = UINT64_MAX;
     }
 }
