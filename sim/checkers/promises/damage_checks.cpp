@@ -2,6 +2,7 @@
 
 #include "core/config/settings/logs.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
+#include "core/protocol/batch/header_fields.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
@@ -182,6 +183,21 @@ bool is_in_first_header(const DiskImage& disk, const Wound& wound) {
     return wound.sort == Wound::Sort::changed && wound.begin < protocol::batch_header_size &&
            wound.path.ends_with(storage::suffix(storage::SegmentFile::log)) &&
            disk.find(fmt::format("{}/{}", root, storage::clean_file_name));
+}
+
+// True if the wound has changed only the leader epoch of a batch below `start`. No CRC covers that
+// field, and the log has forgotten these epochs.
+bool is_in_forgotten_epoch(DiskImage& disk, const Wound& wound, Offset start) {
+    const auto name = segment_file_of(wound);
+    if (!name || name->kind != storage::SegmentFile::log || !disk.is_open(wound)) return false;
+    const WithoutWounds sound(disk);
+    FileSegment segment{storage::parent_of(wound.path), name->base, ""};
+    read_batches(disk, segment);
+    return std::ranges::any_of(segment.batches, [&](const FileBatch& batch) {
+        return batch.facts.last_offset < start &&
+               batch.position + protocol::batch_leader_epoch_at <= wound.begin &&
+               wound.end <= batch.position + protocol::batch_magic_at;
+    });
 }
 
 // Returns the end of the batches that follow each other from the first segment on.
@@ -419,6 +435,9 @@ void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offs
         const auto name = segment_file_of(wound);
         if (partition.topic == metadata_topic && wound.sort == Wound::Sort::missing && name &&
             name->base < start)
+            known.forgiven_effects = UINT64_MAX;
+        if (partition.topic == metadata_topic &&
+            is_in_forgotten_epoch(world_.disk(node), wound, start))
             known.forgiven_effects = UINT64_MAX;
         const auto bases =
             bases_in(world_.disk(node), storage::parent_of(wound.path), storage::SegmentFile::log);
