@@ -142,6 +142,7 @@ private:
     void seal_lost_records();
     void expect_active_indexes();
     void name_active_indexes();
+    void set_deleted_segments_aside();
     void set_merged_segments_aside();
     bool lacks_successor(const SegmentClaim& claim) const;
     void expect_segment(Offset base);

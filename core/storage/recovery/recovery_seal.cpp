@@ -81,7 +81,10 @@ Step RecoveryJob::load_seal() {
     }
     saved_ = file_.seal;
     if (!has_seal_) file_.seal = {.gaps_below = any_segment};
-    if (is_opening() && plan_.checks_integrity) set_merged_segments_aside();
+    if (is_opening() && plan_.checks_integrity) {
+        set_deleted_segments_aside();
+        set_merged_segments_aside();
+    }
     expect_records();
     // The topic id follows the seal, because a folder with only this file is a new one.
     if (has_made_folder_) {
@@ -134,6 +137,21 @@ bool RecoveryJob::is_seal_outdated() const {
         return one.base >= seal.synced_end && next.base <= plan_.open.recovery_point;
     };
     return std::ranges::adjacent_find(found_, is_unknown) != found_.end();
+}
+
+// The seal gives up a segment before its files are deleted, so a crash can leave files that nothing
+// verifies. A tiered log would serve them again, and without the .txnindex, read_committed
+// consumers would receive aborted records. In other logs, they are below the log start.
+void RecoveryJob::set_deleted_segments_aside() {
+    const auto first = std::ranges::find(found_, file_.seal.first_base, &Found::base);
+    if (!plan_.open.is_tiered || !has_seal_ || first == found_.end()) return;
+    for (const Found& found : std::ranges::subrange(found_.begin(), first)) {
+        const std::string aside = path(aside_file_name(found.base, plan_.now));
+        queue_.emplace_back(RenamePath{segment_path(found.base, SegmentFile::log), aside});
+        queue_.emplace_back(SyncDirectory{plan_.directory});
+        result_->set_aside.emplace_back(aside, found.log_bytes);
+    }
+    found_.erase(found_.begin(), first);
 }
 
 // A segment that compaction has merged into its predecessor can come back, as from a backup. It

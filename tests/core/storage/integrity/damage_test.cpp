@@ -361,8 +361,7 @@ TEST(LogDamage, OfTheLastBaseOffsetIsNoGapDuringASwap) {
     EXPECT_EQ(end_after_moving_batch(copy, copy.end), copy.end);
 }
 
-TEST(LogDamage, InASegmentWhoseDeletionWasInterruptedIsRepaired) {
-    Copy healthy;
+TEST(LogDamage, InASegmentWhoseDeletionWasInterruptedIsSetAside) {
     Copy copy;
     copy.config().is_tiered = true;
     copy.config().retention.size_bytes = 0;
@@ -371,11 +370,18 @@ TEST(LogDamage, InASegmentWhoseDeletionWasInterruptedIsRepaired) {
     copy.log().apply_retention(WallTime::from_milliseconds(t0), copy.end, [](const auto&) {});
     copy.lab().run_until([&] { return copy.seal().first_base > Offset(0); });
     ASSERT_GT(copy.seal().first_base, Offset(0));
+    const Offset first = copy.seal().first_base;
     const OpenLog how = copy.stop(Shutdown::unclean);
     copy.change(segment_file_name(Offset(0), SegmentFile::log),
                 [](Content& content) { std::fill_n(content.begin(), 100, 0); });
 
-    expect_rule(copy, healthy, how, true);
+    copy.must_open(how);
+
+    EXPECT_FALSE(copy.log().damage());
+    EXPECT_EQ(copy.log().log_start(), Offset(0));
+    EXPECT_EQ(copy.log().local_start(), first);
+    EXPECT_EQ(copy.log().log_end(), copy.end);
+    EXPECT_THAT(copy.files(), Contains(EndsWith(".aside")));
 }
 
 TEST(LogDamage, AboveTheSyncedEndIsATornTailThatIsSetAside) {
