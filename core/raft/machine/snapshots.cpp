@@ -68,12 +68,17 @@ void Stepper::handle_response(const Outstanding& sent, const FetchSnapshotRespon
         state_.snapshot_fetch.reset();
         back_off(sent.to);
     };
+    SnapshotFetch& fetch = *state_.snapshot_fetch;
+    // The leader has just replaced the snapshot, and the next Fetch returns the new id. After a
+    // pause, this node could begin too late for each new snapshot, and never finish one. A snapshot
+    // that lacks even its first piece may be damaged, so then the pause prevents a busy loop.
+    if (response.error == WireError::snapshot_not_found && fetch.position > 0)
+        return state_.snapshot_fetch.reset();
     if (response.error == WireError::snapshot_not_found ||
         response.error == WireError::position_out_of_range) {
-        return start_over();  // the leader has a newer snapshot: the next Fetch returns its id
+        return start_over();
     }
     if (response.error != WireError::none) return back_off(sent.to);
-    SnapshotFetch& fetch = *state_.snapshot_fetch;
     // A correct leader returns the piece that was asked for. Any other would make a file that no
     // node ever wrote. This is the first of three defences: `SnapshotStore::receive` compares the
     // position again, and `SnapshotStore::accept` decodes the whole file.
