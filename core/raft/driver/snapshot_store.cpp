@@ -223,9 +223,8 @@ void SnapshotStore::load(SnapshotId id, runtime::IoDone<Snapshot> done) {
         const bool is_in_use = std::ranges::binary_search(all_, id);
         if (!content) {
             const IoError& error = content.error();
-            const bool is_missing = error.code == IoCode::not_found;
-            if (!is_in_use || (!is_missing && error.code != IoCode::damaged))
-                return done(Unexpected{error});
+            const bool is_missing = is_in_use && error.code == IoCode::not_found;
+            if (!is_missing && error.code != IoCode::damaged) return done(Unexpected{error});
             return done(Unexpected{note_damage(id, is_missing ? "it is missing" : error.detail)});
         }
         if (is_in_use && sums_.try_emplace(id, content->sum).first->second != content->sum)
@@ -241,7 +240,10 @@ void SnapshotStore::expect(const SnapshotSum& written) {
 }
 
 IoError SnapshotStore::note_damage(SnapshotId id, const std::string& reason) {
-    if (damaged_.insert(id).second) {
+    if (!std::ranges::binary_search(all_, id)) {
+        // Nothing is left to repair, but the operator must learn that the disk changes files.
+        storage::report_damage(runtime_.trace, path_of(id), reason, "it is no longer needed");
+    } else if (damaged_.insert(id).second) {
         storage::report_damage(runtime_.trace, path_of(id), reason, "it is not used");
         if (notify_) notify_();
     }
