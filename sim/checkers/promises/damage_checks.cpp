@@ -320,6 +320,8 @@ void DamageChecks::see_wounds(NodeId node) {
         entry->second.kind = kind_of_file(disk, wound.path);
         entry->second.topic_id = topic_id_in(disk, storage::parent_of(wound.path));
         const TrackedReplica* const replica = replica_of(node, wound);
+        // A log is opened some time after the start, and only a recovery announces that.
+        entry->second.is_opening = replica != nullptr && !replica->log.is_open;
         if (replica != nullptr && replica->wounds.contains(wound.fault) &&
             !replica->has_lost_claims &&
             has_one_replica(model_.partitions().at(*partition_in_path(wound.path))))
