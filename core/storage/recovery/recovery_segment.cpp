@@ -307,13 +307,15 @@ std::optional<std::string> RecoveryJob::missing_end() const {
 
 Step RecoveryJob::scan_reached_end() {
     if (unconfirmed_ && !plan_.distrusted) return distrust(unconfirmed_->position);
-    // Nothing can confirm the epoch of this last batch, so it counts as torn. A sole replica saves
-    // the epochs of what it syncs, and the metadata log has a check of its own.
+    // Without a seal, only the epoch file can confirm the new epoch of a last batch, which
+    // otherwise counts as torn. A sole replica saves the epochs of what it syncs, and the metadata
+    // log has a check of its own.
     const bool is_of_topic =
         !plan_.open.topic_id.is_zero() && plan_.open.topic_id != metadata_topic_id;
     const bool may_be_torn = is_of_topic && is_last() && flushed_end_ == Offset(0);
-    if (may_be_torn && after_rise_ && after_rise_->epoch > LeaderEpoch(0) && !plan_.distrusted)
-        return distrust(after_rise_->position);
+    const bool is_unconfirmed = after_rise_ && after_rise_->epoch > LeaderEpoch(0) &&
+                                file_epochs_.epoch_at(after_rise_->offset) != after_rise_->epoch;
+    if (may_be_torn && is_unconfirmed && !plan_.distrusted) return distrust(after_rise_->position);
     // Its offset is unconfirmed, too. With a flipped bit there, this log would look longest, and
     // serve the records at other offsets. A follower of a compacted log can end after a real gap,
     // so it cuts only what it can fetch again, and nothing that Kafka has written.
