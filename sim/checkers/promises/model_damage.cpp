@@ -55,6 +55,34 @@ bool has_unconfirmed_epoch(const TrackedReplica& replica,
            (!file || as_text(file->view()).find(fmt::format("\n{} ", epoch)) == std::string::npos);
 }
 
+// If only a damaged seal had the epoch of the last batch, that batch looks torn; see "Torn or
+// damaged?" in docs/explanation/damage.md. Only a sole replica saves the epochs of what it syncs;
+// others fetch such a batch again.
+void excuse_unconfirmed_epoch(TrackedPartition& partition,
+                              TrackedReplica& replica,
+                              const DiskImage& disk,
+                              const Wound& wound) {
+    if (!wound.path.ends_with(storage::seal_file_name) ||
+        !has_unconfirmed_epoch(replica, disk, wound.path.substr(0, wound.path.rfind('/'))))
+        return;
+    if (has_unsynced_epoch(replica)) {
+        partition.damage(replica, LossReason::power_loss);
+    } else if (partition.state.replicas.size() > 1) {
+        partition.damage(replica, LossReason::bit_rot);
+    }
+}
+
+// A process goes on appending to a damaged seal, so the lines of later epochs are lost, too.
+bool has_lost_last_epoch(const TrackedReplica& replica, const DiskImage& disk, const Wound& wound) {
+    if (!wound.path.ends_with(storage::seal_file_name) || !replica.has_lost_claims ||
+        replica.log.batches.empty())
+        return false;
+    const auto text = disk.contents(wound.path);
+    const auto decoded = storage::decode_seal(text ? text->view() : ByteView());
+    const StoredBatch& last = replica.log.batches.back();
+    return !decoded || decoded->seal.epochs.epoch_at(last.last) != last.epoch;
+}
+
 bool is_segment_path(const std::string& path) {
     return path.ends_with(storage::suffix(storage::SegmentFile::log));
 }
@@ -99,16 +127,20 @@ void PromiseModel::see_wounds(NodeId node) {
     if (node == no_node) return;
     DiskImage& disk = cluster_.world().disk(node);
     if (disk.wounds().empty() && !open_wounds_.contains(node)) return;
+    const bool is_running = cluster_.world().is_running(node);
     std::set<FaultId> open;
     for (const Wound& wound : disk.wounds()) {
-        if (!disk.is_open(wound)) continue;
-        open.insert(wound.fault);
-        if (!takes_last_file(disk, wound)) continue;
+        const bool is_open = disk.is_open(wound);
+        if (is_open) open.insert(wound.fault);
+        if (!is_open && is_running) continue;
         const auto name = partition_in_path(wound.path);
         TrackedPartition* const partition =
             name ? partition_of(name->topic, name->partition) : nullptr;
-        if (partition != nullptr && partition->replicas.contains(node))
-            partition->replicas.at(node).has_lost_all_files = true;
+        if (partition == nullptr || !partition->replicas.contains(node)) continue;
+        TrackedReplica& replica = partition->replicas.at(node);
+        if (is_open && takes_last_file(disk, wound)) replica.has_lost_all_files = true;
+        if (!is_running && has_lost_last_epoch(replica, disk, wound))
+            excuse_unconfirmed_epoch(*partition, replica, disk, wound);
     }
     if (open == open_wounds_[node]) return;
     const std::set<FaultId> known = std::exchange(open_wounds_[node], open);
@@ -147,11 +179,7 @@ void PromiseModel::see_wound(NodeId node, const Wound& wound) {
     // Without the line of its epoch, a last unsynced batch looks torn, as after a power loss.
     if (wound.path.ends_with(storage::seal_file_name) && has_unsynced_epoch(replica))
         partition->damage(replica, LossReason::power_loss);
-    // Only a sole replica saves the epochs of what it syncs; others fetch such a batch again.
-    if (wound.path.ends_with(storage::seal_file_name) && !has_unsynced_epoch(replica) &&
-        has_unconfirmed_epoch(replica, disk, wound.path.substr(0, wound.path.rfind('/'))) &&
-        partition->state.replicas.size() > 1)
-        partition->damage(replica, LossReason::bit_rot);
+    excuse_unconfirmed_epoch(*partition, replica, disk, wound);
     // With both copies of its topic id, the replica has lost its folder.
     if (has_damaged_file(disk, *name, storage::seal_file_name) &&
         has_damaged_file(disk, *name, storage::partition_metadata_name))
