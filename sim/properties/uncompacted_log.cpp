@@ -6,6 +6,22 @@
 #include <utility>
 
 namespace glasslog::sim {
+namespace {
+
+// Lost records can be committed again from a copy that is compacted already. What that copy lacks
+// from `start` to the end of `batch` is never read, so no key shows that it is obsolete.
+void note_compacted_while_lost(PartitionFate& fate, Offset start, const FileBatch& batch) {
+    const Offset end = std::min(batch.facts.last_offset + 1, fate.compacted_end);
+    for (const Loss& loss : fate.losses) {
+        if (is_intended(loss.reason)) continue;
+        for (Offset at = std::max(start, loss.from); at < std::min(end, loss.to); ++at) {
+            if (std::ranges::count(batch.records, at, &FileRecord::offset) == 0)
+                fate.offsets[static_cast<std::size_t>(at.value())].is_obsolete = true;
+        }
+    }
+}
+
+}  // namespace
 
 std::int64_t CommittedBatch::age_ms(Instant now) const {
     return wall_ms(now) - std::min(facts.max_timestamp.milliseconds(), wall_ms(appended_at));
@@ -46,6 +62,7 @@ bool UncompactedLog::add_from(FileSegment& segment, Offset high_watermark, const
 
 void UncompactedLog::add(FileBatch batch, const CommitTime& time) {
     const log::BatchFacts facts = batch.facts;
+    const Offset former_end = end();
     batch.bytes = keeps_bytes_ ? Bytes::copy_of(batch.bytes.view()) : Bytes();
     const auto append = appends_.find({facts.base_offset, facts.leader_epoch});
     batches_.push_back(
@@ -53,6 +70,7 @@ void UncompactedLog::add(FileBatch batch, const CommitTime& time) {
     appends_.erase(appends_.begin(), appends_.lower_bound({end(), no_leader_epoch}));
     CommittedBatch& added = batches_.back();
     fate_.offsets.resize(static_cast<std::size_t>(end().value()));
+    note_compacted_while_lost(fate_, former_end, added);
     if (facts.max_timestamp.milliseconds() > wall_ms(time.now)) has_future_timestamps_ = true;
     if (facts.producer_id != no_producer_id && !facts.is_control) {
         added.is_unrecognized = may_have_forgotten(facts.producer_id, time);
