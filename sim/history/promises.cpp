@@ -141,6 +141,8 @@ std::optional<Offset> Promises::first_due(const TopicPartition& partition,
                                           Offset to,
                                           bool is_read_committed) const {
     const PartitionFate& fate = of(partition);
+    // The keys of records that were never committed are unknown, and so is what they have replaced.
+    if (fate.astray_compaction) from = std::max(from, fate.astray_compaction->to);
     for (Offset offset = std::max(from, fate.log_start); offset < to; offset = offset + 1) {
         const OffsetFacts facts = fate.facts_at(offset);
         const bool is_hidden = facts.is_marker || (facts.is_aborted && is_read_committed);

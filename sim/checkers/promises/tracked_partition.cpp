@@ -258,6 +258,7 @@ void TrackedPartition::give_up(TrackedReplica& replica, LossReason reason, Insta
     committed.cut_to(from);
     records.cut_to(from);
     fate.log_start = std::min(fate.log_start, from);
+    if (auto& astray = fate.astray_compaction) astray->to = std::min(astray->to, from);
     for (auto& [machine, one] : replicas)
         ++one.generation;
 }
