@@ -218,4 +218,28 @@ void PromiseModel::see_repair(NodeId node, const std::string& path) {
         replica.damage.reset();
 }
 
+// A repair in part replaces the file, which closes its wound. But the voter must go on waiting
+// for the other records, or a leader could be elected without them; see "Damage" in
+// docs/explanation/raft.md. A new process reports again what it lacks.
+void PromiseModel::see_voter_repair(NodeId node, const trace::AnyKind& kind) {
+    const auto note = [&](std::string_view topic, bool is_awaiting) {
+        if (topic != metadata_topic) return;
+        quorum_of(node).set_awaiting_repair(node, is_awaiting);
+        update_outage(*partition_of(std::string(topic), PartitionIndex(0)));
+    };
+    const auto note_file = [&](const std::string& path, bool is_awaiting) {
+        const auto name = partition_in_path(path);
+        if (name && is_segment_path(path)) note(name->topic, is_awaiting);
+    };
+    kind.match(
+        [&](const trace::kinds::DamageFound& e) {
+            if (std::ranges::count(cluster_.world().disk(node).wounds(), e.path, &Wound::path) > 0)
+                note_file(e.path, true);
+        },
+        [&](const trace::kinds::DamageRepaired& e) { note_file(e.path, false); },
+        [&](const trace::kinds::LogTruncated& e) { note(e.topic, false); },
+        [&](const trace::kinds::SegmentDeleted& e) { note(e.topic, false); },
+        [&](const trace::kinds::NodeStarted&) { note(metadata_topic, false); });
+}
+
 }  // namespace glasslog::sim

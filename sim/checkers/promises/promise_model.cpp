@@ -244,6 +244,7 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         see_wounds(node);
     if (const auto* const e = kind.as<kinds::DamageFound>()) see_damage(node, e->path);
     if (const auto* const e = kind.as<kinds::DamageRepaired>()) see_repair(node, e->path);
+    if (open_wounds_.contains(node)) see_voter_repair(node, kind);
     if (kind.is<kinds::QuorumVoteAnswered>() || kind.is<kinds::QuorumRoleChanged>() ||
         kind.is<kinds::QuorumCommitted>())
         see_votes(node, kind);

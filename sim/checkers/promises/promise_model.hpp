@@ -130,6 +130,7 @@ private:
     void see_wound(NodeId node, const Wound& wound);
     void see_damage(NodeId node, const std::string& path);
     void see_repair(NodeId node, const std::string& path);
+    void see_voter_repair(NodeId node, const trace::AnyKind& kind);
 
     // These are in model_faults.cpp.
     void see_start(NodeId node);

@@ -89,12 +89,19 @@ void VoterMemory::set_damaged(NodeId node, bool is_damaged) {
     if (is_damaged || was_damaged) forgotten_ends_[node] = std::max(forgotten_end(node), log_end_);
 }
 
+void VoterMemory::set_awaiting_repair(NodeId node, bool is_awaiting) {
+    awaiting_repair_.erase(node);
+    if (is_awaiting) awaiting_repair_.insert(node);
+}
+
 bool VoterMemory::is_blocked_by_damage() const {
+    const auto is_damaged = [this](NodeId node) {
+        return damaged_.contains(node) || awaiting_repair_.contains(node);
+    };
     std::set<NodeId> able;
     for (const NodeId node : voters_) {
-        if (!is_absent(node) && !damaged_.contains(node)) able.insert(node);
+        if (!is_absent(node) && !is_damaged(node)) able.insert(node);
     }
-    const auto is_damaged = [this](NodeId node) { return damaged_.contains(node); };
     return std::ranges::any_of(voters_, is_damaged) && !is_majority(able);
 }
 

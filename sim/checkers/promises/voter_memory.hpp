@@ -50,6 +50,9 @@ public:
     // repaired.
     void set_damaged(NodeId node, bool is_damaged);
 
+    // Its process has reported a damaged segment, and has neither repaired nor removed one since.
+    void set_awaiting_repair(NodeId node, bool is_awaiting);
+
     // True if damage leaves no majority of voters that can vote.
     bool is_blocked_by_damage() const;
 
@@ -86,6 +89,7 @@ private:
     std::map<NodeId, Offset> forgotten_ends_;
     std::set<NodeId> forgetful_;
     std::set<NodeId> damaged_;
+    std::set<NodeId> awaiting_repair_;
     std::set<NodeId> distrusted_;  // voters that may never start again
 };
 
