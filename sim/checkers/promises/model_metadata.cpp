@@ -126,11 +126,19 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     const bool keeps_member = change.before.leader == no_node && !change.before.isr.empty();
     const bool has_elr =
         image_->features.contains(std::string(metadata::elr_version)) && !keeps_member;
+    // One image can show an election together with the end of its winner, which stays eligible.
+    const std::vector<NodeId>& chosen =
+        state.isr.empty() ? state.eligible_leader_replicas : state.isr;
     // A leader is judged by the rules of its election, although it may take over only after an
-    // upgrade or a reassignment has changed them.
+    // upgrade or a reassignment has changed them. If it is fenced before that, it stays eligible,
+    // and is elected again without a comparison of logs (KIP-966).
+    const bool has_waiting_winner =
+        chosen.size() == 1 && chosen == partition.guardians &&
+        replica_of(partition, chosen.front()).last_alone > partition.leader_epoch;
     if (change.before.leader == no_node || state.leader_epoch != change.before.leader_epoch) {
-        partition.compares_logs =
-            state.replicas.size() > 1 && (has_elr || partition.is_zookeeper_mode);
+        partition.compares_logs = state.replicas.size() > 1 &&
+                                  (has_elr || partition.is_zookeeper_mode) &&
+                                  (partition.compares_logs || !has_waiting_winner);
     }
     partition.was_elected_uncleanly = history_.operations().may_elect_uncleanly(partition.name);
     const Instant now = cluster_.world().now();
@@ -138,12 +146,10 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
     const auto is_unregistered = [&](NodeId node) { return image_->find_broker(node) == nullptr; };
     if (state.leader != no_node && state.leader_epoch != change.before.leader_epoch) {
         partition.may_have_stopped_waiting =
+            (has_waiting_winner && partition.may_have_stopped_waiting) ||
             now - partition.leaderless_since >= metadata::repair_patience ||
             (!partition.is_zookeeper_mode && std::ranges::any_of(state.replicas, is_unregistered));
     }
-    // One image can show an election together with the end of its winner, which stays eligible.
-    const std::vector<NodeId>& chosen =
-        state.isr.empty() ? state.eligible_leader_replicas : state.isr;
     const bool has_outsiders_only =
         !chosen.empty() && metadata::without(chosen, partition.guardians) == chosen;
     if ((has_outsiders_only || hides_unclean_election(change)) && !change.before.replicas.empty() &&
