@@ -490,6 +490,7 @@ Step RecoveryJob::make_plan() {
     }
     const bool is_clean = plan_.open.shutdown == Shutdown::clean;
     first_recovered_ = is_clean ? found_.size() : holding(plan_.open.recovery_point);
+    first_recovered_ = first_doubted_.value_or(first_recovered_);
     first_replayed_ = candidate_ ? holding(*candidate_) : 0;
     first_replayed_ = std::min({first_replayed_, first_recovered_, found_.size() - 1});
     if (!candidate_) begin_without_snapshot();
@@ -579,7 +580,7 @@ Step RecoveryJob::next_segment() {
     const SegmentClaim* const claim = claim_of(current_);
     segment_.is_compacted =
         claim != nullptr ? claim->is_compacted : !has_seal_ && found.base < plan_.open.clean_end;
-    is_at_cut_ = false;
+    is_at_cut_ = has_abort_marker_ = false;
     after_gap_.reset();
     after_rise_.reset();
     unconfirmed_.reset();
@@ -657,7 +658,8 @@ Step RecoveryJob::finish_log() {
 // that is open in the first snapshot, and the replay has left it open. That snapshot cannot simply
 // be skipped, because nothing else describes the producers of the deleted segments. But the log is
 // verified and durable at this point, so recovery runs again from its end, with the snapshot of the
-// last segment. `ExpiredMarkerTest` checks it.
+// last segment. `ExpiredMarkerTest` checks it. After recover_aborts(), that snapshot also restores
+// the producers' batches that compaction has removed.
 Step RecoveryJob::finish_or_repeat() {
     RecoveredLog& log = *result_;
     const bool is_in_doubt =
@@ -665,7 +667,7 @@ Step RecoveryJob::finish_or_repeat() {
         plan_.open.recovery_point < log.segments.front().base &&
         producers_end_ < log.segments.back().base &&
         log.producers.first_open_transaction().value_or(producers_end_) < producers_end_;
-    if (!is_in_doubt || is_stopped_) return Finished{};
+    if ((!is_in_doubt && !first_doubted_) || is_stopped_) return Finished{};
     plan_.open.recovery_point = log.log_end;
     if (plan_.seal) plan_.seal = file_;
     return repeat();

@@ -133,6 +133,10 @@ private:
     void write_missing_snapshot(Offset next_base);
     Step pass_finished();
     Step recover_last_segment(SegmentFile suspect, const std::string& why);
+    bool has_unverified_aborts() const;
+    Step recover_aborts();
+    void compare_aborts();
+    Step replay_again();
 
     // --- recovery_seal.cpp
     Step load_seal();
@@ -195,6 +199,7 @@ private:
     std::size_t first_recovered_ = 0;  // index into found_: segments from here on are recovered
     std::size_t first_replayed_ = 0;   // index into found_: batches from here on are read
     std::size_t current_ = 0;          // index into found_: the segment that is being scanned
+    std::optional<std::size_t> first_doubted_;  // index into found_; see recover_aborts()
 
     Pass pass_ = Pass::recover;
     std::optional<BatchScanner> scanner_;
@@ -202,6 +207,7 @@ private:
     Segment segment_;
     BrokenBatch broken_;  // where its scan has stopped
     bool is_at_cut_ = false;
+    bool has_abort_marker_ = false;
     std::optional<std::uint64_t> after_gap_;  // where its last batch is, if that follows a gap
     std::optional<Unconfirmed> after_rise_;   // its last batch, if that begins an unsealed epoch
     std::optional<Unconfirmed> unconfirmed_;

@@ -187,6 +187,7 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         indexes_->add(facts, batch.position);
     }
     segment_.end = facts.last_offset + 1;
+    has_abort_marker_ |= facts.marker && facts.marker->kind == log::EndMarker::Kind::abort;
     if (!segment_.first_timestamp) segment_.first_timestamp = facts.max_timestamp;
     // The snapshot already has the batches below producers_end_; applying one again could reopen a
     // transaction that has ended. A segment before first_replayed_ is read only for its indexes.
@@ -341,6 +342,10 @@ Step RecoveryJob::scan_reached_end() {
 }
 
 Step RecoveryJob::scan_ended() {
+    if (has_unverified_aborts()) {
+        if (!first_doubted_) return recover_aborts();
+        if (pass_ == Pass::recover) compare_aborts();
+    }
     if (found_[current_].is_missing) {
         find(segment_file_name(segment_.base, SegmentFile::log), "it is missing");
         doubt_.reset();
@@ -487,10 +492,43 @@ void RecoveryJob::write_indexes() {
 Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& why) {
     if (!why.empty() && plan_.checks_integrity)
         doubt_ = {segment_path(segment_.base, suspect), why};
-    result_->damages.clear();
     plan_.open.shutdown = Shutdown::unclean;
     plan_.open.recovery_point = found_.back().base;
     result_->report.reason = why;
+    return replay_again();
+}
+
+// A crash during a swap leaves durable segments without a claim, so no checksum shows that their
+// .txnindex is lost or changed. That matters only for a segment with aborts.
+bool RecoveryJob::has_unverified_aborts() const {
+    const bool is_unclaimed = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
+    return is_unclaimed && is_opening() && plan_.open.shutdown == Shutdown::unclean &&
+           current_ < holding(plan_.open.recovery_point) &&
+           (has_abort_marker_ || found_[current_].has_txn_index);
+}
+
+// Recovers the log from this segment on, as after damage to its .txnindex. If that file were
+// trusted, read_committed consumers could receive aborted records.
+Step RecoveryJob::recover_aborts() {
+    first_doubted_ = current_;
+    snapshot_limit_ = std::min(snapshot_limit_, segment_.base);
+    has_damaged_file_ = true;
+    return replay_again();
+}
+
+// An intact file can list more than the scan has found, because its entries outlast their batches.
+void RecoveryJob::compare_aborts() {
+    const Found& found = found_[current_];
+    const auto key = [](const log::AbortedTransaction& one) {
+        return std::pair(one.last_offset, one.producer_id);
+    };
+    if (std::ranges::includes(found.aborted, segment_.aborted, {}, key, key)) return;
+    find(segment_file_name(found.base, SegmentFile::txn_index),
+         found.has_txn_index ? "it lacks an aborted transaction" : "it is missing");
+}
+
+Step RecoveryJob::replay_again() {
+    result_->damages.clear();
     result_->segments.clear();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     candidate_.reset();
