@@ -112,11 +112,11 @@ FileSystem::~FileSystem() {
 }
 
 OrErrno<Place> FileSystem::locate(const Process& process,
-                                  InodePtr start,
+                                  const InodePtr& start,
                                   std::string_view path,
                                   bool follows_last_link) const {
     if (path.empty()) return fail(ENOENT);
-    Place place{.inode = path.starts_with('/') ? root_ : std::move(start)};
+    Place place{.inode = path.starts_with('/') ? root_ : start};
     std::vector<std::string> names;
     add_names(path, names);
     for (int link_count = 0; !names.empty();) {

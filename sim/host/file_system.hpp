@@ -88,7 +88,7 @@ public:
 
     // A relative path begins at `start`. Fails unless at least its directory exists.
     OrErrno<Place> locate(const Process& process,
-                          InodePtr start,
+                          const InodePtr& start,
                           std::string_view path,
                           bool follows_last_link) const;
 

@@ -6,10 +6,18 @@
 #include <sys/uio.h>
 
 namespace glasslog::sim::host {
+namespace {
+
+iovec remote_range(Word address, std::size_t size) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the address belongs to another process.
+    return {reinterpret_cast<void*>(address), size};
+}
+
+}  // namespace
 
 OrErrno<void> Memory::read(Word address, void* into, std::size_t size) const {
     const iovec local{into, size};
-    const iovec remote{reinterpret_cast<void*>(address), size};
+    const iovec remote = remote_range(address, size);
     if (size == 0 || ::process_vm_readv(process_, &local, 1, &remote, 1, 0) == ssize_t(size))
         return {};
     return fail(EFAULT);
@@ -17,7 +25,7 @@ OrErrno<void> Memory::read(Word address, void* into, std::size_t size) const {
 
 OrErrno<void> Memory::write(Word address, std::string_view bytes) const {
     const iovec local{const_cast<char*>(bytes.data()), bytes.size()};
-    const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
+    const iovec remote = remote_range(address, bytes.size());
     if (bytes.empty() ||
         ::process_vm_writev(process_, &local, 1, &remote, 1, 0) == std::ssize(bytes))
         return {};

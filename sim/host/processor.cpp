@@ -38,7 +38,7 @@ std::optional<RandomInstruction> decode_random(std::string_view code) {
     if (next() == 0x66 || next() == 0xF3) ++found.size;
     if ((next() & 0xF6) == 0x40) {
         if ((next() & 8) != 0) found.mask = UINT64_MAX;
-        found.target = (next() & 1) * 8;
+        if ((next() & 1) != 0) found.target = 8;
         ++found.size;
     }
     if (!code.substr(found.size).starts_with("\x0F\xC7")) return std::nullopt;

@@ -54,7 +54,7 @@ Expected<void, IoError> describe_stored_segment(os::BlockingStore& store, Remote
     const std::int64_t position = last_index_field(offsets, 4, 4).value_or(0);
     const Bytes tail = TRY(get(".log", position));
     auto epochs = log::decode_epoch_checkpoint(history.view());
-    if (!epochs || tail.size() == 0 || position + std::ssize(tail) > INT32_MAX) return damaged;
+    if (!epochs || tail.empty() || position + std::ssize(tail) > INT32_MAX) return damaged;
     segment.size_bytes = static_cast<std::int32_t>(position + std::ssize(tail));
     segment.max_timestamp = last_index_field(times, 12, 8).value_or(-1);
     LeaderEpoch last_epoch = no_leader_epoch;

@@ -41,6 +41,10 @@ public:
         KindSet<Kinds...>::visit(kind, [&](const auto& k) { has_changed = self.on(facts, at, k); });
         return has_changed;
     }
+
+private:
+    friend Self;  // The cast in see() is valid for no other class.
+    AnnotatorOf() = default;
 };
 
 // Returns the annotators of these details.

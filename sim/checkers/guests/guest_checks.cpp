@@ -49,7 +49,8 @@ std::string gist_of_reason(std::string_view reason) {
         if (is_plain && !(gist.empty() && word == "of"))
             gist += (gist.empty() ? "" : " ") + std::string(word);
         const bool ends_clause = word.ends_with(':') || word.ends_with(';');
-        if (++count == variant_words_max || (ends_clause && count > 1)) break;
+        ++count;
+        if (count == variant_words_max || (ends_clause && count > 1)) break;
     }
     return gist.substr(0, gist.find_last_not_of(":;,.") + 1);
 }

@@ -82,7 +82,7 @@ bool has_right_tallies(const coordinator::StoredGroup& stored) {
     for (const auto& [id, member] : stored.members) {
         for (const std::string& name : member.subscribed_topic_names)
             ++names[name];
-        if (member.subscribed_topic_regex.value_or("") != "")
+        if (!member.subscribed_topic_regex.value_or("").empty())
             ++regexes[*member.subscribed_topic_regex];
         if (member.classic_member_metadata) ++classic_count;
     }

@@ -163,7 +163,7 @@ Complaint judge_coordinator(const Exchange& exchange,
                             const protocol::FindCoordinatorResponse::Coordinator& shown) {
     const std::array topics{GroupLog::topic(), TransactionLog::topic(), ShareLog::topic()};
     const auto type =
-        static_cast<std::size_t>(exchange.asked.as<protocol::FindCoordinatorRequest>().key_type);
+        static_cast<std::uint8_t>(exchange.asked.as<protocol::FindCoordinatorRequest>().key_type);
     const metadata::Topic* const topic =
         type < topics.size() ? exchange.image->find_topic(topics[type]) : nullptr;
     NodeId leader = no_node;

@@ -307,7 +307,7 @@ void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBat
     const bool is_first = view_.past.metadata.add(*batch, view_.images.last());
     if (!is_first || !has_changed || image.topics.size() > round_trip_topics_max) return;
     view_.report(property::snapshot_restores_state, judge_round_trip(image));
-    if (image.topics.size() == 0) return;
+    if (image.topics.empty()) return;
     view_.report(property::candidates_current, judge_candidates(image));
     if (before != nullptr) view_.report(property::work_scheduled, judge_duties(*before, image));
 }

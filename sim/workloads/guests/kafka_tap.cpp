@@ -56,9 +56,9 @@ public:
             next = requests_.next();
             const bool is_last = !std::holds_alternative<Bytes>(next);
             const runtime::MessageTag tag = see_request(frame);
-            LayeredConnection::write(with_length_prefix(frame),
-                                     tag,
-                                     is_last ? std::move(done) : WriteDone([](const auto&) {}));
+            WriteDone written = [](const auto&) {};
+            if (is_last) std::swap(written, done);
+            LayeredConnection::write(with_length_prefix(frame), tag, std::move(written));
         }
         if (const auto* const bad = std::get_if<rpc::BadFrameLength>(&next)) see_garbage(*bad);
     }

@@ -32,7 +32,8 @@ DriftProgram::DriftProgram(const runtime::Runtime& runtime,
 }
 
 bool DriftProgram::speaks(Move enter) const {
-    return std::ranges::count(entries_, enter) > 0;
+    // NOLINTNEXTLINE(bugprone-compare-pointer-to-member-virtual-function): no move is virtual.
+    return std::ranges::any_of(entries_, [&](Move entry) { return entry == enter; });
 }
 
 // --- rounds -------------------------------------------------------------------------------------
