@@ -165,6 +165,8 @@ Step RecoveryJob::run_phase(Completion& completion) {
         case Phase::tail_open:
         case Phase::tail_first_header:
             return tail_opened(completion);
+        case Phase::base_snapshot:
+            return begin_abort_check();
         case Phase::scan_open:
             return scan_opened(completion);
         case Phase::scan_reloaded:
@@ -490,7 +492,6 @@ Step RecoveryJob::make_plan() {
     }
     const bool is_clean = plan_.open.shutdown == Shutdown::clean;
     first_recovered_ = is_clean ? found_.size() : holding(plan_.open.recovery_point);
-    first_recovered_ = first_doubted_.value_or(first_recovered_);
     first_replayed_ = candidate_ ? holding(*candidate_) : 0;
     first_replayed_ = std::min({first_replayed_, first_recovered_, found_.size() - 1});
     if (!candidate_) begin_without_snapshot();
@@ -580,10 +581,11 @@ Step RecoveryJob::next_segment() {
     const SegmentClaim* const claim = claim_of(current_);
     segment_.is_compacted =
         claim != nullptr ? claim->is_compacted : !has_seal_ && found.base < plan_.open.clean_end;
-    is_at_cut_ = has_abort_marker_ = false;
+    is_at_cut_ = false;
     after_gap_.reset();
     after_rise_.reset();
     unconfirmed_.reset();
+    abort_check_.reset();
     result_->report.was_unsealed |= !has_seal_ && found.log_bytes > 0;
     if (current_ >= first_recovered_) return begin_pass(Pass::recover);
     segment_.aborted = found.aborted;
@@ -597,6 +599,9 @@ Step RecoveryJob::next_segment() {
     }
     const bool has_indexes = has_claimed_indexes();
     if (is_last()) return has_indexes ? begin_pass(Pass::tail) : recover_last_segment({}, "");
+    if (has_unverified_aborts())
+        return read_file(segment_file_name(found.base, SegmentFile::snapshot),
+                         Phase::base_snapshot);
     // This segment is durable. It is read only if the producers need its batches, or if its indexes
     // cannot be trusted to lead a read to the right batch.
     return current_ >= first_replayed_ || !has_indexes ? begin_pass(Pass::rebuild)
@@ -658,8 +663,7 @@ Step RecoveryJob::finish_log() {
 // that is open in the first snapshot, and the replay has left it open. That snapshot cannot simply
 // be skipped, because nothing else describes the producers of the deleted segments. But the log is
 // verified and durable at this point, so recovery runs again from its end, with the snapshot of the
-// last segment. `ExpiredMarkerTest` checks it. After recover_aborts(), that snapshot also restores
-// the producers' batches that compaction has removed.
+// last segment. `ExpiredMarkerTest` checks it.
 Step RecoveryJob::finish_or_repeat() {
     RecoveredLog& log = *result_;
     const bool is_in_doubt =
@@ -667,7 +671,7 @@ Step RecoveryJob::finish_or_repeat() {
         plan_.open.recovery_point < log.segments.front().base &&
         producers_end_ < log.segments.back().base &&
         log.producers.first_open_transaction().value_or(producers_end_) < producers_end_;
-    if ((!is_in_doubt && !first_doubted_) || is_stopped_) return Finished{};
+    if (!is_in_doubt || is_stopped_) return Finished{};
     plan_.open.recovery_point = log.log_end;
     if (plan_.seal) plan_.seal = file_;
     return repeat();

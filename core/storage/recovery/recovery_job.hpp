@@ -41,6 +41,7 @@ private:
         tail_time_index,
         tail_open,
         tail_first_header,
+        base_snapshot,
         scan_open,
         scan_reloaded,
         scanning,
@@ -75,6 +76,12 @@ private:
         LeaderEpoch epoch;
         std::uint64_t position = 0;
         Offset offset;
+    };
+
+    // A replay of one segment, which only serves to verify its .txnindex.
+    struct AbortCheck {
+        log::ProducerState producers;
+        log::AbortedTransactions aborted{};
     };
 
     // --- recovery.cpp
@@ -134,9 +141,8 @@ private:
     Step pass_finished();
     Step recover_last_segment(SegmentFile suspect, const std::string& why);
     bool has_unverified_aborts() const;
-    Step recover_aborts();
-    void compare_aborts();
-    Step replay_again();
+    Step begin_abort_check();
+    void finish_abort_check();
 
     // --- recovery_seal.cpp
     Step load_seal();
@@ -199,7 +205,6 @@ private:
     std::size_t first_recovered_ = 0;  // index into found_: segments from here on are recovered
     std::size_t first_replayed_ = 0;   // index into found_: batches from here on are read
     std::size_t current_ = 0;          // index into found_: the segment that is being scanned
-    std::optional<std::size_t> first_doubted_;  // index into found_; see recover_aborts()
 
     Pass pass_ = Pass::recover;
     std::optional<BatchScanner> scanner_;
@@ -207,10 +212,10 @@ private:
     Segment segment_;
     BrokenBatch broken_;  // where its scan has stopped
     bool is_at_cut_ = false;
-    bool has_abort_marker_ = false;
     std::optional<std::uint64_t> after_gap_;  // where its last batch is, if that follows a gap
     std::optional<Unconfirmed> after_rise_;   // its last batch, if that begins an unsealed epoch
     std::optional<Unconfirmed> unconfirmed_;
+    std::optional<AbortCheck> abort_check_;
 
     DecodedSeal file_;  // the seal, as it is to be written
     Seal saved_;        // as it is in its file

@@ -187,7 +187,6 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
         indexes_->add(facts, batch.position);
     }
     segment_.end = facts.last_offset + 1;
-    has_abort_marker_ |= facts.marker && facts.marker->kind == log::EndMarker::Kind::abort;
     if (!segment_.first_timestamp) segment_.first_timestamp = facts.max_timestamp;
     // The snapshot already has the batches below producers_end_; applying one again could reopen a
     // transaction that has ended. A segment before first_replayed_ is read only for its indexes.
@@ -195,6 +194,10 @@ std::optional<std::string> RecoveryJob::accept(const ScannedBatch& batch) {
     if (facts.base_offset >= producers_end_ && current_ >= first_replayed_) {
         const auto aborted = result_->producers.apply(facts);
         if (aborted && pass_ == Pass::recover) segment_.aborted.push_back(*aborted);
+    }
+    if (abort_check_) {
+        if (const auto aborted = abort_check_->producers.apply(facts))
+            abort_check_->aborted.push_back(*aborted);
     }
     // Nothing has verified the epoch of a deleted batch, and it would pass for that of later ones.
     if (has_seal_ && plan_.checks_integrity && facts.last_offset < plan_.open.log_start)
@@ -342,10 +345,7 @@ Step RecoveryJob::scan_reached_end() {
 }
 
 Step RecoveryJob::scan_ended() {
-    if (has_unverified_aborts()) {
-        if (!first_doubted_) return recover_aborts();
-        if (pass_ == Pass::recover) compare_aborts();
-    }
+    if (abort_check_) finish_abort_check();
     if (found_[current_].is_missing) {
         find(segment_file_name(segment_.base, SegmentFile::log), "it is missing");
         doubt_.reset();
@@ -492,49 +492,61 @@ void RecoveryJob::write_indexes() {
 Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& why) {
     if (!why.empty() && plan_.checks_integrity)
         doubt_ = {segment_path(segment_.base, suspect), why};
+    result_->damages.clear();
     plan_.open.shutdown = Shutdown::unclean;
     plan_.open.recovery_point = found_.back().base;
     result_->report.reason = why;
-    return replay_again();
-}
-
-// A crash during a swap leaves durable segments without a claim, so no checksum shows that their
-// .txnindex is lost or changed. That matters only for a segment with aborts.
-bool RecoveryJob::has_unverified_aborts() const {
-    const bool is_unclaimed = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
-    return is_unclaimed && is_opening() && plan_.open.shutdown == Shutdown::unclean &&
-           current_ < holding(plan_.open.recovery_point) &&
-           (has_abort_marker_ || found_[current_].has_txn_index);
-}
-
-// Recovers the log from this segment on, as after damage to its .txnindex. If that file were
-// trusted, read_committed consumers could receive aborted records.
-Step RecoveryJob::recover_aborts() {
-    first_doubted_ = current_;
-    snapshot_limit_ = std::min(snapshot_limit_, segment_.base);
-    has_damaged_file_ = true;
-    return replay_again();
-}
-
-// An intact file can list more than the scan has found, because its entries outlast their batches.
-void RecoveryJob::compare_aborts() {
-    const Found& found = found_[current_];
-    const auto key = [](const log::AbortedTransaction& one) {
-        return std::pair(one.last_offset, one.producer_id);
-    };
-    if (std::ranges::includes(found.aborted, segment_.aborted, {}, key, key)) return;
-    find(segment_file_name(found.base, SegmentFile::txn_index),
-         found.has_txn_index ? "it lacks an aborted transaction" : "it is missing");
-}
-
-Step RecoveryJob::replay_again() {
-    result_->damages.clear();
     result_->segments.clear();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     candidate_.reset();
     scanner_.reset();
     indexes_.reset();
     return next_snapshot();
+}
+
+// A crash during a swap leaves durable segments without a claim, so no checksum shows that their
+// .txnindex is lost or changed. If it were trusted, read_committed consumers could receive aborted
+// records. A crash during retention leaves such segments, too, but nobody reads them.
+bool RecoveryJob::has_unverified_aborts() const {
+    const bool is_unclaimed = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
+    return is_unclaimed && is_opening() && found_[current_ + 1].base > plan_.open.log_start;
+}
+
+// The segment is scanned for its indexes anyway, and the snapshot at its base has the transactions
+// that began earlier. The producers of the log take no part, because a replay of compacted segments
+// would make them forget the batches that are removed.
+Step RecoveryJob::begin_abort_check() {
+    abort_check_ = AbortCheck{log::ProducerState(plan_.open.producer_count_max)};
+    if (const auto entries = log::decode_snapshot(*content_))
+        log::load(abort_check_->producers, *entries);
+    return begin_pass(Pass::rebuild);
+}
+
+// Replaces the .txnindex if it lacks an abort. An intact one can list more, and earlier offsets,
+// because its entries outlast their batches. A transaction from the snapshot proves no damage,
+// because compaction drops its entry when its batches are gone. To list it again hides no committed
+// record, because a commit marker stays as long as its batches.
+void RecoveryJob::finish_abort_check() {
+    const Found& found = found_[current_];
+    bool is_complete = true;
+    for (const log::AbortedTransaction& one : abort_check_->aborted) {
+        const auto listed = std::ranges::lower_bound(found.aborted,
+                                                     one.last_offset,
+                                                     {},
+                                                     &log::AbortedTransaction::last_offset);
+        const bool begins_here = one.first_offset >= found.base;
+        if (listed != found.aborted.end() && listed->last_offset == one.last_offset &&
+            listed->producer_id == one.producer_id &&
+            (!begins_here || listed->first_offset <= one.first_offset))
+            continue;
+        is_complete = false;
+        if (!begins_here) continue;
+        find(segment_file_name(found.base, SegmentFile::txn_index),
+             found.has_txn_index ? "it lacks an aborted transaction" : "it is missing");
+    }
+    if (is_complete) return;
+    segment_.aborted = std::move(abort_check_->aborted);
+    write_aborted();
 }
 
 }  // namespace glasslog::storage

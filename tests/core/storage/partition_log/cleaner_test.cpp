@@ -1,4 +1,5 @@
 #include "core/storage/compaction/offset_map.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "tests/core/storage/compaction/compaction_lab.hpp"
 
 #include <gmock/gmock.h>
@@ -457,6 +458,32 @@ TEST_F(CleanerTest, LeavesACorruptLogAsItIs) {
     EXPECT_FALSE(lab_.log().compaction_need(lab_.request).has_value());
     EXPECT_TRUE(lab_.log().damage().has_value());
     EXPECT_FALSE(lab_.log().failure().has_value());
+}
+
+// The swap has withdrawn the claim of segment 0, and the roll at 7 has not flushed segment 6.
+TEST_F(CleanerTest, RemembersRemovedBatchesAfterACrashDuringASwapAndARoll) {
+    for (const char* word : {"a=1", "a=2", "a=3"})
+        lab_.write({.words = {word}, .producer = 1});
+    lab_.write({.words = {"b=1"}, .producer = 10});
+    lab_.write({.producer = 10, .marker = Kind::abort});
+    segment({"c=1"});
+    compact_after(0);
+    segment({"d=1"});
+    const log::ProducerState before = lab_.log().producers();
+    lab_.crash(std::nullopt);
+    const std::string seal_path = fmt::format("{}/{}", log_folder, seal_file_name);
+    auto file = decode_seal(lab_.lab().image().contents(seal_path).value_or(Bytes()).view());
+    ASSERT_TRUE(file.has_value());
+    file->seal.withdraw(Offset(0));
+    file->seal.withdraw(Offset(6));
+    lab_.put_file(seal_path, as_bytes(encode_seal(file->seal, file->crc)));
+    ASSERT_TRUE(lab_.lab().image().remove(lab_.path(Offset(7), SegmentFile::snapshot)).has_value());
+    lab_.checkpoints.is_compacted = true;
+    lab_.checkpoints.recovery_point = Offset(6);
+
+    lab_.reopen(Shutdown::unclean);
+
+    EXPECT_TRUE(lab_.log().producers() == before);
 }
 
 // The segments begin at 0, 3 and 5. A transaction is open in the snapshot at 3, and its marker is
