@@ -91,6 +91,17 @@ bool has_torn_claim(const DiskImage& disk, const TrackedReplica* replica, const 
            replica->wounds.at(wound.fault).from >= decoded->seal.synced_end;
 }
 
+// Returns the part of `owed` that a damaged replica still knows as synced after a crash. A log that
+// has stopped at the wound is shorter than its seal says.
+Offset claimed_part(const DiskImage& disk,
+                    const TrackedReplica* replica,
+                    const Wound& wound,
+                    Offset owed) {
+    if (replica == nullptr || !replica->wounds.contains(wound.fault)) return owed;
+    const auto decoded = seal_in(disk, storage::parent_of(wound.path));
+    return decoded ? std::min(owed, std::max(replica->synced, decoded->seal.synced_end)) : owed;
+}
+
 // A crash during the flush of a segment can leave any part of its indexes. The flush has ended if
 // the seal claims the segment, or if the recovery point lies behind it.
 bool may_await_flush(const DiskImage& disk, const Wound& wound, Offset recovery_point) {
@@ -494,6 +505,7 @@ void DamageChecks::see_end(NodeId node) {
             known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
         const TrackedReplica* const replica = replica_of(node, wound);
         if (replica != nullptr && replica->has_lost_claims) known.synced_end.reset();
+        if (auto& owed = known.synced_end) owed = claimed_part(disk, replica, wound, *owed);
         if (may_pass_for_torn(replica, wound)) known.forgiven_effects = UINT64_MAX;
     }
 }

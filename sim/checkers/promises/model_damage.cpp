@@ -4,6 +4,7 @@
 // again, and a log may stay unavailable if no other copy has them. A damaged seal excuses only what
 // nothing else could have shown.
 
+#include "core/storage/atomic_file.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/seal.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
@@ -83,6 +84,24 @@ bool has_lost_last_epoch(const TrackedReplica& replica, const DiskImage& disk, c
     return !decoded || decoded->seal.epochs.epoch_at(last.last) != last.epoch;
 }
 
+// The seal claims a sync only afterwards, so a crash can take that line. Damage to those records
+// then looks torn; see "The only in-sync replica is damaged" in docs/reference/limitations.md. A
+// sole replica with flush.messages reports a sync only when its claim is durable, but one that
+// a reassignment has left alone may have crashed before that.
+void forget_unclaimed_sync(const TrackedPartition& partition,
+                           TrackedReplica& replica,
+                           const DiskImage& disk) {
+    const bool is_sole = partition.state.replicas.size() < 2 && partition.replicas.size() < 2;
+    const bool syncs_seal = is_sole && replica.flush_messages != INT64_MAX;
+    if (replica.log.is_open || replica.has_lost_claims || syncs_seal) return;
+    const std::string folder = folder_of(disk, partition.text, partition.topic_id);
+    if (disk.find(fmt::format("{}/{}", storage::parent_of(folder), storage::clean_file_name)))
+        return;
+    const auto text = disk.contents(fmt::format("{}/{}", folder, storage::seal_file_name));
+    const auto decoded = storage::decode_seal(text ? text->view() : ByteView());
+    if (decoded) replica.synced = std::min(replica.synced, decoded->seal.synced_end);
+}
+
 bool is_segment_path(const std::string& path) {
     return path.ends_with(storage::suffix(storage::SegmentFile::log));
 }
@@ -139,6 +158,10 @@ void PromiseModel::see_wounds(NodeId node) {
         if (partition == nullptr || !partition->replicas.contains(node)) continue;
         TrackedReplica& replica = partition->replicas.at(node);
         if (is_open && takes_last_file(disk, wound)) replica.has_lost_all_files = true;
+        // A claim that the next process withdraws because of the wound excuses nothing.
+        const bool is_unmet = !is_running || !replica.wounds.contains(wound.fault);
+        if (is_open && is_unmet && holds_records(disk, wound.path))
+            forget_unclaimed_sync(*partition, replica, disk);
         if (!is_running && has_lost_last_epoch(replica, disk, wound))
             excuse_unconfirmed_epoch(*partition, replica, disk, wound);
     }

@@ -2,7 +2,6 @@
 
 #include "core/metadata/image/node_sets.hpp"
 #include "core/storage/checkpoints.hpp"
-#include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 #include "sim/properties/server_files.hpp"
@@ -39,21 +38,6 @@ bool is_registered_at(const metadata::Image& image, NodeId id, const std::string
     const metadata::Broker* const broker = image.find_broker(id);
     return broker != nullptr &&
            std::ranges::count(broker->endpoints, host, &metadata::ListenerEndpoint::host) > 0;
-}
-
-// The seal claims a sync only afterwards, so a crash can take that line. Damage to those records
-// then looks torn; see "The only in-sync replica is damaged" in docs/reference/limitations.md. A
-// sole replica with flush.messages reports a sync only when its claim is durable.
-bool has_unclaimed_sync(const TrackedPartition& partition,
-                        const TrackedReplica& replica,
-                        const DiskImage& disk) {
-    const bool syncs_seal =
-        partition.state.replicas.size() < 2 && replica.flush_messages != INT64_MAX;
-    if (!replica.log.is_open || syncs_seal) return false;
-    const std::string folder = folder_of(disk, partition.text, partition.topic_id);
-    const auto text = disk.contents(folder + "/" + std::string(storage::seal_file_name));
-    const auto decoded = storage::decode_seal(text ? text->view() : ByteView());
-    return decoded && decoded->seal.synced_end < replica.synced;
 }
 
 }  // namespace
@@ -163,11 +147,9 @@ void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) 
     for (auto& [name, partition] : partitions_) {
         const auto replica = partition.replicas.find(node);
         if (replica == partition.replicas.end()) continue;
-        if (crash != nullptr &&
-            has_unclaimed_sync(partition, replica->second, cluster_.world().disk(node)))
-            TrackedPartition::lose_claims(replica->second);
         replica->second.log.is_open = replica->second.awaits_repair = false;
     }
+    see_wounds(node);
     if (crash != nullptr && crash->how == trace::CrashSort::power)
         damage_all(node, LossReason::power_loss);
     if (machine.broker == node) return;
