@@ -49,10 +49,11 @@ struct ConsumedLog {
 
     // The first record of the log in [from, to) that no replica may have deleted; or nullptr.
     const AuditedRecord* first_due(Offset from, Offset to) const {
+        const PartitionFate& fate = promises.of(partition);
         for (auto at = std::ranges::lower_bound(log, from, {}, &AuditedRecord::offset);
              at != log.end() && at->offset < to;
              ++at) {
-            if (promises.first_due(partition, at->offset, at->offset + 1, false)) return &*at;
+            if (at->offset >= fate.log_start && !fate.may_be_compacted(at->offset)) return &*at;
         }
         return nullptr;
     }

@@ -289,9 +289,10 @@ void count_results(const History& history,
 std::vector<AuditedRecord> due_inputs(const History& history, const TopicPartition& partition) {
     const auto log = history.visible_log().find(partition);
     if (log == history.visible_log().end()) return {};
+    const PartitionFate& fate = history.promises().of(partition);
     std::vector<AuditedRecord> inputs;
     for (const AuditedRecord& record : log->second) {
-        if (history.promises().first_due(partition, record.offset, record.offset + 1, false))
+        if (record.offset >= fate.log_start && !fate.may_be_compacted(record.offset))
             inputs.push_back(record);
     }
     return inputs;
