@@ -164,11 +164,12 @@ void StorageChecks::see_opened(Found found) {
         found.partition->state.replicas.size() > 1 || !found.replica->wounds.empty();
     if (may_be_incomplete && has_bytes_after(segments, log_end)) return;
     // A repair in part copies the remaining damage (RepairJob), and a start does not read a sealed
-    // segment. The end of the run inspects it.
+    // segment. The end of the run inspects it, and the segments before it.
     const auto is_repaired_in_part = [&](const FileSegment& segment) {
         return !segment.fault.empty() && found.replica->unrepaired_segments.contains(segment.base);
     };
-    if (std::ranges::any_of(segments, is_repaired_in_part)) return;
+    const auto last = std::find_if(segments.rbegin(), segments.rend(), is_repaired_in_part);
+    segments.erase(segments.begin(), last.base());
     inspect(found, std::move(segments), log_end);
 }
 
