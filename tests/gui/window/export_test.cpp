@@ -44,7 +44,19 @@ TEST(PainterTest, TheTableHasTheWidthsOfTheFont) {
     EXPECT_NEAR(table_sum, font_sum, font_sum / 100);
 }
 
-// Versions of FreeType differ in the edges of letters.
+// Returns how much this area differs from its first pixel, which is the background of a text.
+double ink_in(const QImage& image, const QRect& area) {
+    const int paper = qGray(image.pixel(area.topLeft()));
+    double ink = 0;
+    for (int y = area.top(); y <= area.bottom(); ++y) {
+        for (int x = area.left(); x <= area.right(); ++x)
+            ink += std::abs(qGray(image.pixel(x, y)) - paper);
+    }
+    return ink;
+}
+
+// Shapes are compared pixel by pixel. The letters of Inter differ between its versions, so a text
+// only has to put about as much ink into its box.
 void expect_picture(const Scene& scene, Theme theme, const QString& name) {
     const QString path = GLASSLOG_SOURCE_DIR "/tests/golden/gui/" + name + ".png";
     QImage image(int(scene.size().width), int(scene.size().height), QImage::Format_RGB32);
@@ -54,11 +66,21 @@ void expect_picture(const Scene& scene, Theme theme, const QString& name) {
     if (qEnvironmentVariableIsSet("GLASSLOG_UPDATE")) image.save(path);
     const QImage golden(path);
     ASSERT_EQ(image.size(), golden.size()) << qPrintable(path);
+    QRegion texts;
+    for (const Drawable& one : scene.drawables()) {
+        if (one.shape != Shape::text) continue;
+        const QRectF box(one.box.x, one.box.y, one.box.width, one.box.height);
+        const QRect area = box.toAlignedRect() & image.rect();
+        const double ink = ink_in(golden, area);
+        EXPECT_NEAR(ink_in(image, area), ink, ink / 8) << qPrintable(name) << ": " << one.text;
+        texts += area;
+    }
     int different = 0;
     for (int y = 0; y < image.height(); ++y) {
-        for (int x = 0; x < image.width(); ++x)
-            different +=
-                std::abs(qGray(image.pixel(x, y)) - qGray(golden.pixel(x, y))) > 48 ? 1 : 0;
+        for (int x = 0; x < image.width(); ++x) {
+            const int difference = std::abs(qGray(image.pixel(x, y)) - qGray(golden.pixel(x, y)));
+            different += difference > 48 && !texts.contains(QPoint(x, y)) ? 1 : 0;
+        }
     }
     EXPECT_LT(different, 60) << qPrintable(path);
 }
