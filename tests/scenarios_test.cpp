@@ -151,7 +151,8 @@ bool is_exercise(const std::string& file) {
     return file.starts_with("lessons/exercises/");
 }
 
-// The trace hash of seed 1, in hexadecimal. It is the same for every compiler and system.
+// The trace hash of seed 1, in hexadecimal. It is the same for every compiler and system, unless a
+// version of a compression library packs the scenario's batches differently.
 std::string recorded_hash(const std::string& file) {
     std::ifstream lines(GLASSLOG_SOURCE_DIR "/tests/golden/scenario_hashes.txt");
     for (std::string name, hash; lines >> name >> hash;) {
