@@ -30,7 +30,8 @@ std::uint64_t first_unrepaired(DiskImage& disk, InodeId original, InodeId copy) 
     const Bytes sound = disk.read(original, 0, SIZE_MAX);
     std::size_t first = present.size();
     if (damaged.size() != present.size() || sound.size() != present.size()) return first;
-    for (std::size_t at = first; at-- > 0 && present.view()[at] == damaged.view()[at];) {
+    for (std::size_t at = first; at-- > 0;) {
+        if (present.view()[at] != damaged.view()[at]) break;
         if (present.view()[at] != sound.view()[at]) first = at;
     }
     return first;
