@@ -82,6 +82,7 @@ private:
     struct AbortCheck {
         log::ProducerState producers;
         log::AbortedTransactions aborted{};
+        bool knows_earlier_transactions = false;
     };
 
     // --- recovery.cpp
@@ -140,9 +141,11 @@ private:
     void write_missing_snapshot(Offset next_base);
     Step pass_finished();
     Step recover_last_segment(SegmentFile suspect, const std::string& why);
+    Step recover_from(Offset base);
     bool has_unverified_aborts() const;
     Step begin_abort_check();
-    void finish_abort_check();
+    bool has_lost_abort();
+    void replace_aborts();
 
     // --- recovery_seal.cpp
     Step load_seal();

@@ -345,7 +345,16 @@ Step RecoveryJob::scan_reached_end() {
 }
 
 Step RecoveryJob::scan_ended() {
-    if (abort_check_) finish_abort_check();
+    if (abort_check_) {
+        const bool is_damaged = has_lost_abort();
+        if (abort_check_->knows_earlier_transactions) {
+            replace_aborts();
+        } else if (is_damaged) {
+            // The scan has missed the transactions that began earlier, so a replay must find them.
+            has_damaged_file_ = true;
+            return recover_from(segment_.base);
+        }
+    }
     if (found_[current_].is_missing) {
         find(segment_file_name(segment_.base, SegmentFile::log), "it is missing");
         doubt_.reset();
@@ -492,10 +501,15 @@ void RecoveryJob::write_indexes() {
 Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& why) {
     if (!why.empty() && plan_.checks_integrity)
         doubt_ = {segment_path(segment_.base, suspect), why};
+    result_->report.reason = why;
+    return recover_from(found_.back().base);
+}
+
+// Begins again with the first segment, and recovers those from `base` on.
+Step RecoveryJob::recover_from(Offset base) {
     result_->damages.clear();
     plan_.open.shutdown = Shutdown::unclean;
-    plan_.open.recovery_point = found_.back().base;
-    result_->report.reason = why;
+    plan_.open.recovery_point = base;
     result_->segments.clear();
     result_->producers = log::ProducerState(plan_.open.producer_count_max);
     candidate_.reset();
@@ -506,9 +520,11 @@ Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& w
 
 // A crash during a swap leaves durable segments without a claim, so no checksum shows that their
 // .txnindex is lost or changed. If it were trusted, read_committed consumers could receive aborted
-// records. A crash during retention leaves such segments, too, but nobody reads them.
+// records. Some swaps withdraw the whole seal (Cleaner::swap). A crash during retention leaves such
+// segments, too, but nobody reads them.
 bool RecoveryJob::has_unverified_aborts() const {
-    const bool is_unclaimed = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
+    const bool is_ours = has_seal_ || saved_.first_base == withdrawn_base;
+    const bool is_unclaimed = is_ours && plan_.checks_integrity && claim_of(current_) == nullptr;
     return is_unclaimed && is_opening() && found_[current_ + 1].base > plan_.open.log_start;
 }
 
@@ -517,36 +533,48 @@ bool RecoveryJob::has_unverified_aborts() const {
 // would make them forget the batches that are removed.
 Step RecoveryJob::begin_abort_check() {
     abort_check_ = AbortCheck{log::ProducerState(plan_.open.producer_count_max)};
-    if (const auto entries = log::decode_snapshot(*content_))
-        log::load(abort_check_->producers, *entries);
+    const auto entries = log::decode_snapshot(*content_);
+    if (entries) log::load(abort_check_->producers, *entries);
+    // Only a tiered log has records before its first segment.
+    const bool is_first = current_ == 0 && (!plan_.open.is_tiered || segment_.base == Offset(0));
+    abort_check_->knows_earlier_transactions = entries.has_value() || is_first;
     return begin_pass(Pass::rebuild);
 }
 
-// Replaces the .txnindex if it lacks an abort. An intact one can list more, and earlier offsets,
-// because its entries outlast their batches. A transaction from the snapshot proves no damage,
-// because compaction drops its entry when its batches are gone. To list it again hides no committed
-// record, because a commit marker stays as long as its batches.
-void RecoveryJob::finish_abort_check() {
+// Reports a .txnindex that lacks an abort. Other differences prove no damage. An intact file can
+// list more, and earlier offsets, because its entries outlast their batches. It can also lack a
+// transaction from the snapshot, because compaction drops the entry when the batches are gone.
+bool RecoveryJob::has_lost_abort() {
     const Found& found = found_[current_];
-    bool is_complete = true;
-    for (const log::AbortedTransaction& one : abort_check_->aborted) {
+    const auto is_lost = [&](const log::AbortedTransaction& one) {
         const auto listed = std::ranges::lower_bound(found.aborted,
                                                      one.last_offset,
                                                      {},
                                                      &log::AbortedTransaction::last_offset);
-        const bool begins_here = one.first_offset >= found.base;
-        if (listed != found.aborted.end() && listed->last_offset == one.last_offset &&
-            listed->producer_id == one.producer_id &&
-            (!begins_here || listed->first_offset <= one.first_offset))
-            continue;
-        is_complete = false;
-        if (!begins_here) continue;
-        find(segment_file_name(found.base, SegmentFile::txn_index),
-             found.has_txn_index ? "it lacks an aborted transaction" : "it is missing");
-    }
-    if (is_complete) return;
-    segment_.aborted = std::move(abort_check_->aborted);
+        const bool is_listed =
+            listed != found.aborted.end() && listed->last_offset == one.last_offset &&
+            listed->producer_id == one.producer_id && listed->first_offset <= one.first_offset;
+        return one.first_offset >= found.base && !is_listed;
+    };
+    if (std::ranges::none_of(abort_check_->aborted, is_lost)) return false;
+    find(segment_file_name(found.base, SegmentFile::txn_index),
+         found.has_txn_index ? "it lacks an aborted transaction" : "it is missing");
+    return true;
+}
+
+// A changed entry can look like one that has outlasted its batches, so the result of the scan
+// replaces any file that differs from it. A first offset that is too low would hide committed
+// records, and a last stable offset that is too high would end a search before a later abort. To
+// list a transaction from the snapshot again hides no committed record, because a commit marker
+// stays as long as its batches. The tests `InterruptedSwapTest` check it.
+void RecoveryJob::replace_aborts() {
+    Found& found = found_[current_];
+    if (abort_check_->aborted == found.aborted) return;
+    segment_.aborted = found.aborted = std::move(abort_check_->aborted);
     write_aborted();
+    // A removal must be durable before the seal claims that there is no file.
+    if (found.aborted.empty()) queue_.emplace_back(SyncDirectory{plan_.directory});
+    found.has_txn_index = !found.aborted.empty();
 }
 
 }  // namespace glasslog::storage
