@@ -106,11 +106,8 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     const Family family = family_of(request.api_key, true);
     link.last_request = event_.id;
     link.is_for_group = link.is_for_group || family == Family::group;
+    check_reader(*found);
     if (family == Family::consume && !link.first_fetch) link.first_fetch = event_.time;
-    // A member can be taken for a reader if its assignment is reported very late.
-    if (link.seat != nullptr && link.seat->role == Role::reader &&
-        member_for_fetch(link) != nullptr)
-        take_seat(*found);
     if (family == Family::consume) {
         link.last_fetch = event_.time;
         check_seat(*found);
@@ -130,6 +127,16 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
             find_seat(*link.client_id, Role::other, [](const Seat&) { return true; });
         give_seat(*found, seat == nullptr ? add_seat(*link.client_id, Role::other) : seat);
     }
+}
+
+// A member is taken for a reader if its assignment is reported very late. The connection loses that
+// seat and begins anew, so that the last Fetch of a former owner does not make it a reader again.
+void ClientRoster::check_reader(Links::value_type& entry) {
+    Link& link = entry.second;
+    const bool is_reader = link.seat != nullptr && link.seat->role == Role::reader;
+    if (!is_reader || member_for_fetch(link) == nullptr) return;
+    take_seat(entry);
+    link.first_fetch.reset();
 }
 
 // A Fetch that overtakes a new assignment gets the seat of the previous owner. Unlike the last
@@ -209,6 +216,10 @@ void ClientRoster::see_group(const trace::AnyKind& kind) {
     if (const auto* const assigned = kind.as<kinds::MemberAssigned>()) {
         if (Seat* const seat = find_member(assigned->group, assigned->member))
             seat->partitions = assigned->partitions.items();
+        // A member that has lost the partition since then keeps its connection open, but sends no
+        // further request that could correct its seat.
+        for (auto& link : links_)
+            check_reader(link);
     } else if (const auto* const removed = kind.as<kinds::MemberRemoved>()) {
         if (Seat* const seat = find_member(removed->group, removed->member)) leave(*seat);
     } else if (const auto* const loaded = kind.as<kinds::GroupLoaded>()) {

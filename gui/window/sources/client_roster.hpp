@@ -66,6 +66,7 @@ private:
     void see_join(trace::kinds::MemberJoined joined);
     void see_group(const trace::AnyKind& kind);
     void leave(Seat& seat);
+    void check_reader(Links::value_type& entry);
     void check_seat(Links::value_type& entry);
     void take_seat(Links::value_type& link);
     void give_seat(Links::value_type& link, Seat* seat);

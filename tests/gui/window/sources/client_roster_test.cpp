@@ -5,10 +5,13 @@
 #include "core/protocol/messages/partitions/fetch.hpp"
 #include "core/trace/kinds.hpp"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 namespace glasslog::gui {
 namespace {
+
+using ::testing::ElementsAre;
+using ::testing::Pair;
 
 class ClientRosterTest : public ::testing::Test {
 protected:
@@ -29,7 +32,9 @@ protected:
                     out);
         for (const trace::Event& event : out) {
             if (const auto named = trace::decode<trace::kinds::ClientNamed>(event))
-                names_[named->connection] = named->name;
+                open_[named->connection] = names_[named->connection] = named->name;
+            if (const auto closed = trace::decode<trace::kinds::ConnectionClosed>(event))
+                open_.erase(closed->connection);
         }
     }
 
@@ -59,6 +64,7 @@ protected:
     std::uint64_t last_id_ = 0;
     ClientRoster roster_{[this] { return trace::EventId(++last_id_); }};
     std::map<std::int64_t, std::string> names_;  // by connection
+    std::map<std::int64_t, std::string> open_;   // those that still hold, and so keep a card
 };
 
 TEST_F(ClientRosterTest, AFetchThatOvertakesItsAssignmentFindsItsMemberLater) {
@@ -86,6 +92,51 @@ TEST_F(ClientRosterTest, TheLastFetchOfAFormerOwnerKeepsItsName) {
 
     EXPECT_EQ(names_[10], "rdkafka");
     EXPECT_EQ(names_[11], "rdkafka 2");
+}
+
+TEST_F(ClientRosterTest, AFormerOwnerWhoseAssignmentComesLateIsNoReader) {
+    assign("a", {});
+    fetch({10}, 7);
+    ASSERT_EQ(names_[10], "rdkafka 2");
+
+    assign("a", {"orders-1", "orders-2"});
+    assign("a", {"orders-1"});
+    assign("b", {"orders-2"});
+    fetch({11, 10}, 1);
+    fetch({11}, 8);
+
+    EXPECT_THAT(open_, ElementsAre(Pair(11, "rdkafka 3")));
+}
+
+TEST_F(ClientRosterTest, TwoOwnersInTurnAreNoReadersIfOnlyTheLastAssignmentIsReported) {
+    fetch({10}, 6);
+    fetch({11}, 6);
+    ASSERT_THAT(open_, ElementsAre(Pair(10, "rdkafka"), Pair(11, "rdkafka 2")));
+
+    assign("b", {"orders-2"});
+    fetch({11}, 1);
+
+    EXPECT_THAT(open_, ElementsAre(Pair(11, "rdkafka 3")));
+}
+
+TEST_F(ClientRosterTest, ATrueReaderIsTheOnlyOneAfterALateAssignment) {
+    fetch({10}, 6);
+    fetch({11, 12}, 6);
+
+    assign("b", {"orders-2"});
+    fetch({11, 12}, 6);
+
+    EXPECT_THAT(open_, ElementsAre(Pair(11, "rdkafka 4"), Pair(12, "rdkafka")));
+}
+
+TEST_F(ClientRosterTest, AReaderKeepsItsNameIfAnAssignmentCannotExplainItsConnection) {
+    assign("a", {"orders-2"});
+    fetch({10, 11}, 7);
+
+    assign("a", {"orders-2"});
+    assign("b", {"orders-1"});
+
+    EXPECT_THAT(open_, ElementsAre(Pair(10, "rdkafka"), Pair(11, "rdkafka 2")));
 }
 
 }  // namespace
