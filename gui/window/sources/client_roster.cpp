@@ -130,7 +130,7 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
 }
 
 // A member is taken for a reader if its assignment is reported very late. The connection loses that
-// seat and begins anew, so that the last Fetch of a former owner does not make it a reader again.
+// seat and its wait, so that the last Fetch of a former owner does not make it a reader again.
 void ClientRoster::check_reader(Links::value_type& entry) {
     Link& link = entry.second;
     const bool is_reader = link.seat != nullptr && link.seat->role == Role::reader;
