@@ -96,8 +96,8 @@ endif()
 
 # Most work happens in the broker. In small objects that are compiled like the tests, its tests run within a minute
 # after a change. Optimizing the handlers would take twice that long.
-if(GLASSLOG_TEST_FLAGS STREQUAL "-O0")
-    target_compile_options(core_broker PRIVATE ${GLASSLOG_TEST_FLAGS})
+if(GLASSLOG_HOT_ONLY)
+    target_compile_options(core_broker PRIVATE -O0)
     set_target_properties(core_broker PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 endif()
 
