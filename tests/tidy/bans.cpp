@@ -27,6 +27,7 @@ const std::string simulation = std::string("SIMU") + "LATION";
 
 const std::vector<Ban>& word_bans() {
     static const std::vector<std::string> core_and_sim{"core/", "sim/", "cli/"};
+    static const std::vector<std::string> product{"core/", "sim/", "gui/", "cli/"};
     static const std::vector<std::string> everything{"core/", "sim/", "gui/", "cli/", "tests/"};
     static const std::vector<std::string> real_world{"core/os/", "cli/"};
     static const std::vector<Ban> list{
@@ -64,7 +65,9 @@ const std::vector<Ban>& word_bans() {
          real_world,
          {"getenv", "setlocale", "std::locale"}},
         {R"(\bthread_local\b)", "a member", everything, {}, {"thread_local"}},
-        {R"(\bthrow\b)", "Expected", core_and_sim, {}, {"throw"}},
+        {R"(\bthrow\b)", "Expected", product, {}, {"throw"}},
+        // Two builds compile these without the code for exceptions (-fignore-exceptions).
+        {R"(\bcatch \()", "Expected", product, {"cli/", "core/os/", "core/schema/"}, {"catch"}},
         {R"(\bco_(await|return|yield)\b)", "a named state", everything, {}, {"co_"}},
         {R"(\bassert\()", "CHECK", everything, {}, {"assert("}},
         {R"(\busing namespace\b)", "names", everything, {}, {"using namespace"}},
