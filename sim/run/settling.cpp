@@ -686,7 +686,9 @@ void Settling::wait_for_chores() {
     for (const Instant end = world_.now() + limit; !open.empty() && world_.now() < end;) {
         context_.run_until([] { return false; }, chore_step);
         if (context_.is_aborted) return;
-        const std::vector<Chore> listed = checkers_.list_chores();
+        std::vector<Chore> listed = checkers_.list_chores();
+        // A setting that is changed just before the end may only now arrive, and put a chore off.
+        std::erase_if(listed, [](const Chore& one) { return one.within > chore_delay_max; });
         std::erase_if(open, [&](const Chore& one) {
             return std::ranges::count(listed, one.text, &Chore::text) == 0;
         });
