@@ -80,6 +80,7 @@ void ClientRoster::see(trace::Event event, std::vector<trace::Event>& out) {
     if (kind.is<kinds::NodeCrashed>() || kind.is<kinds::NodeStopped>())
         std::erase_if(links_, [this](const auto& one) { return one.second.node == event_.node; });
     see_group(kind);
+    check_doubted_readers();
 
     for (trace::Event& one : std::exchange(added_, {}))
         out.push_back(std::move(one));
@@ -106,7 +107,7 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     const Family family = family_of(request.api_key, true);
     link.last_request = event_.id;
     link.is_for_group = link.is_for_group || family == Family::group;
-    check_reader(*found);
+    if (may_be_of_member(link)) dismiss(*found);
     if (family == Family::consume && !link.first_fetch) link.first_fetch = event_.time;
     if (family == Family::consume) {
         link.last_fetch = event_.time;
@@ -129,14 +130,31 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
     }
 }
 
-// A member is taken for a reader if its assignment is reported very late. The connection loses that
-// seat and its wait, so that the last Fetch of a former owner does not make it a reader again.
-void ClientRoster::check_reader(Links::value_type& entry) {
-    Link& link = entry.second;
-    const bool is_reader = link.seat != nullptr && link.seat->role == Role::reader;
-    if (!is_reader || member_for_fetch(link) == nullptr) return;
+// A member is taken for a reader if its assignment is reported very late.
+bool ClientRoster::may_be_of_member(const Link& link) {
+    return link.is_reader() && member_for_fetch(link) != nullptr;
+}
+
+// A true reader goes on fetching after the assignment. A member that has lost the partition since
+// then keeps its connection open, but sends no further request that could correct its seat.
+void ClientRoster::check_doubted_readers() {
+    for (const auto& [connection, since] : std::exchange(doubted_readers_, {})) {
+        const auto found = links_.find(connection);
+        if (found == links_.end() || !found->second.is_reader()) continue;
+        const Instant last_fetch = found->second.last_fetch;
+        if (last_fetch - since >= assignment_wait) continue;
+        if (event_.time - last_fetch < assignment_wait * 2) {
+            doubted_readers_.emplace(connection, since);
+        } else {
+            dismiss(*found);
+        }
+    }
+}
+
+// The connection also loses its wait, so that one last Fetch does not make it a reader.
+void ClientRoster::dismiss(Links::value_type& entry) {
     take_seat(entry);
-    link.first_fetch.reset();
+    entry.second.first_fetch.reset();
 }
 
 // A Fetch that overtakes a new assignment gets the seat of the previous owner. Unlike the last
@@ -180,8 +198,7 @@ ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
                               seat->client_id == *link.client_id &&
                               other.second.node == link.node && other.second.first_fetch;
         if (!is_rival || event_.time - other.second.last_fetch < assignment_wait * 2) continue;
-        take_seat(other);
-        other.second.first_fetch.reset();
+        dismiss(other);
         return seat;
     }
     Seat* const reader = find_seat(*link.client_id, Role::reader, [&](const Seat& seat) {
@@ -216,10 +233,10 @@ void ClientRoster::see_group(const trace::AnyKind& kind) {
     if (const auto* const assigned = kind.as<kinds::MemberAssigned>()) {
         if (Seat* const seat = find_member(assigned->group, assigned->member))
             seat->partitions = assigned->partitions.items();
-        // A member that has lost the partition since then keeps its connection open, but sends no
-        // further request that could correct its seat.
-        for (auto& link : links_)
-            check_reader(link);
+        for (const auto& [connection, link] : links_) {
+            if (may_be_of_member(link))
+                doubted_readers_[connection] = std::max(event_.time, link.last_fetch);
+        }
     } else if (const auto* const removed = kind.as<kinds::MemberRemoved>()) {
         if (Seat* const seat = find_member(removed->group, removed->member)) leave(*seat);
     } else if (const auto* const loaded = kind.as<kinds::GroupLoaded>()) {
@@ -232,9 +249,7 @@ void ClientRoster::see_group(const trace::AnyKind& kind) {
 void ClientRoster::leave(Seat& seat) {
     seat = {.name = seat.name, .client_id = seat.client_id, .role = seat.role};
     for (auto& link : links_) {
-        if (link.second.seat != &seat) continue;
-        take_seat(link);
-        link.second.first_fetch.reset();
+        if (link.second.seat == &seat) dismiss(link);
     }
 }
 

@@ -57,6 +57,8 @@ private:
         Instant last_fetch;
         std::optional<Instant> astray_since;  // it fetches here, where its member has no partition
         trace::EventId last_request;
+
+        bool is_reader() const { return seat != nullptr && seat->role == Role::reader; }
     };
 
     using Links = std::map<std::int64_t, Link>;
@@ -66,7 +68,8 @@ private:
     void see_join(trace::kinds::MemberJoined joined);
     void see_group(const trace::AnyKind& kind);
     void leave(Seat& seat);
-    void check_reader(Links::value_type& entry);
+    void check_doubted_readers();
+    void dismiss(Links::value_type& entry);
     void check_seat(Links::value_type& entry);
     void take_seat(Links::value_type& link);
     void give_seat(Links::value_type& link, Seat* seat);
@@ -78,6 +81,7 @@ private:
     Seat* add_seat(const std::string& client_id, Role role);
     Seat* member_for_fetch(const Link& link);
     Seat* seat_for_fetch(const Link& link);
+    bool may_be_of_member(const Link& link);
     bool has_link(const Seat& seat, const std::function<bool(const Link&)>& fits) const;
     bool has_partition_at(const Seat& seat, NodeId node) const;
     bool is_fetching(const Seat& seat, NodeId node) const;
@@ -90,6 +94,7 @@ private:
     trace::Event event_;  // the one that see() works on
     std::vector<trace::Event> added_;
     Links links_;
+    std::map<std::int64_t, Instant> doubted_readers_;  // by connection: the time of the assignment
     std::list<Seat> seats_;
     std::map<std::string, NodeId> leaders_;  // by partition
 };

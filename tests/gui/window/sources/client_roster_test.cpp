@@ -126,7 +126,18 @@ TEST_F(ClientRosterTest, ATrueReaderIsTheOnlyOneAfterALateAssignment) {
     assign("b", {"orders-2"});
     fetch({11, 12}, 6);
 
-    EXPECT_THAT(open_, ElementsAre(Pair(11, "rdkafka 4"), Pair(12, "rdkafka")));
+    EXPECT_THAT(open_, ElementsAre(Pair(11, "rdkafka 4"), Pair(12, "rdkafka 3")));
+}
+
+TEST_F(ClientRosterTest, AReaderKeepsItsCardWhenAMemberBeginsToFetchBesideIt) {
+    fetch({10}, 20);
+
+    assign("a", {"orders-2"});
+
+    for (int round = 0; round < 8; ++round) {
+        fetch({11, 10}, 1);
+        ASSERT_THAT(open_, ElementsAre(Pair(10, "rdkafka"), Pair(11, "rdkafka 2"))) << round;
+    }
 }
 
 TEST_F(ClientRosterTest, AReaderKeepsItsNameIfAnAssignmentCannotExplainItsConnection) {
