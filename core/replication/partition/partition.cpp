@@ -13,6 +13,9 @@ namespace {
 // This limit applies only with the planted mistake that appends duplicates.
 constexpr std::size_t forgetful_producers_max = 20'000;
 
+// This is twice the time for which Kafka's clients wait for a response by default.
+constexpr Duration verification_lifetime_min = Duration::seconds(60);
+
 // Returns `producers` unchanged, unless the mistake that appends duplicates is planted.
 log::ProducerState with_rules(log::ProducerState producers, const Rules& rules) {
     if (rules.duplicates == log::DuplicateRule::answer_again) return producers;
@@ -154,8 +157,11 @@ void Stepper::move_log_start(Offset to) {
 
 void Stepper::on(const ExpireProducers& event) {
     state_.producers.expire(event.now, event.after);
+    // Suppose that producer.id.expiration.ms is shorter than the wait for the coordinator. Each
+    // guard would then be gone when its confirmation arrives, and no transaction could ever begin.
+    const Duration lifetime = std::max(event.after, verification_lifetime_min);
     std::erase_if(state_.verifications,
-                  [&](const auto& entry) { return now_ - entry.second.seen_at >= event.after; });
+                  [&](const auto& entry) { return now_ - entry.second.seen_at >= lifetime; });
 }
 
 }  // namespace glasslog::replication
