@@ -21,6 +21,15 @@ void note_compacted_while_lost(PartitionFate& fate, Offset start, const FileBatc
     }
 }
 
+// True if the batch was committed once before, and then lost. The time excludes the losses of a
+// deleted topic with the same name.
+bool has_returned(const PartitionFate& fate, const log::BatchFacts& facts, Instant appended_at) {
+    return std::ranges::any_of(fate.losses, [&](const Loss& loss) {
+        return loss.from <= facts.base_offset && facts.base_offset < loss.to &&
+               facts.leader_epoch < loss.epoch && appended_at <= loss.at;
+    });
+}
+
 }  // namespace
 
 std::int64_t CommittedBatch::age_ms(Instant now) const {
@@ -64,10 +73,14 @@ void UncompactedLog::add(FileBatch batch, const CommitTime& time) {
     const log::BatchFacts facts = batch.facts;
     const Offset former_end = end();
     batch.bytes = keeps_bytes_ ? Bytes::copy_of(batch.bytes.view()) : Bytes();
+    // The times of all appends are kept, because a lost batch can return with any later leader.
     const auto append = appends_.find({facts.base_offset, facts.leader_epoch});
-    batches_.push_back(
-        {std::move(batch), time.now, append == appends_.end() ? time.now : append->second});
-    appends_.erase(appends_.begin(), appends_.lower_bound({end(), no_leader_epoch}));
+    const Instant appended_at = append == appends_.end() ? time.now : append->second;
+    // A replica that has kept a lost batch can give it a delete horizon before it is committed
+    // again, because its saved high watermark covers it. So the first commit counts. The append
+    // stands in for that, since this log never reads what a deposed leader commits.
+    const Instant committed_at = has_returned(fate_, facts, appended_at) ? appended_at : time.now;
+    batches_.push_back({std::move(batch), committed_at, appended_at});
     CommittedBatch& added = batches_.back();
     fate_.offsets.resize(static_cast<std::size_t>(end().value()));
     note_compacted_while_lost(fate_, former_end, added);
