@@ -55,7 +55,10 @@ PartitionLog::Mover::Mover(State& log, MovePlan plan, runtime::IoDone<void> done
 void PartitionLog::Mover::cancel() {
     if (is_last_pass_) return;
     is_cancelled_ = true;
-    if (has_folder_) finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
+    if (!has_folder_) return;
+    // A repair cancels the move, and the operator must learn why the replica stays.
+    if (log_.damage_) return finish(Unexpected{State::error_of(*log_.damage_)});
+    finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
 }
 
 void PartitionLog::Mover::run(Job job, UniqueFunction<void()> then) {
@@ -155,6 +158,27 @@ void PartitionLog::Mover::copy_file() {
     resume_file();
 }
 
+// The verification stays one chunk ahead of the copy. So the throttle limits it, too, and the copy
+// finds its bytes in the page cache.
+bool PartitionLog::Mover::must_verify() const {
+    return !is_last_pass_ && unverified_ != no_offset &&
+           verified_bytes_ < read_bytes_ + chunk_bytes_max;
+}
+
+// A plain copy would carry damage to the other disk, and the move would report success.
+void PartitionLog::Mover::verify() {
+    runtime::IoDone<Scrubbed> verified = gate_.wrap([this](Expected<Scrubbed, IoError> scrubbed) {
+        if (!scrubbed) return finish(Unexpected{scrubbed.error()});
+        if (log_.damage_) return finish(Unexpected{State::error_of(*log_.damage_)});
+        unverified_ = scrubbed->next;
+        verified_bytes_ += scrubbed->bytes;
+        resume_file();
+    });
+    log_.cleaner_.read(std::move(verified), [&log = log_, from = unverified_](auto then) {
+        log.search_.scrub(from, chunk_bytes_max, std::move(then));
+    });
+}
+
 Instant PartitionLog::Mover::throttled_until() const {
     return plan_.throttle && !is_last_pass_ ? plan_.throttle(0) : Instant();
 }
@@ -164,6 +188,7 @@ void PartitionLog::Mover::resume_file() {
         pause_ = log_.runtime_.executor.at(until, [this] { resume_file(); });
         return;
     }
+    if (must_verify()) return verify();
     step_count_ = 0;
     run([this](Completion completion) { return copy_step(std::move(completion)); },
         [this] {
@@ -195,7 +220,7 @@ Step PartitionLog::Mover::copy_step(Completion completion) {
     if (step % 2 == 0 && left > 0) {
         // A free throttle returns the present time, so the clock must be read after it.
         const Instant until = throttled_until();
-        is_paused_ = until > log_.runtime_.clock.now();
+        is_paused_ = until > log_.runtime_.clock.now() || must_verify();
         if (is_paused_) return Finished{};
         const std::uint64_t size = std::min<std::uint64_t>(left, chunk_bytes_max);
         return DiskOp(ReadFile{original_slot, range.begin, static_cast<std::size_t>(size)});
@@ -203,6 +228,7 @@ Step PartitionLog::Mover::copy_step(Completion completion) {
     if (!completion.bytes.empty()) {
         range.begin += completion.bytes.size();
         pass_bytes_ += completion.bytes.size();
+        read_bytes_ += completion.bytes.size();
         if (plan_.throttle) plan_.throttle(completion.bytes.size());
         if (name.ends_with(".log")) moved_bytes_ += completion.bytes.size();
         return DiskOp(AppendFile{copy_slot, Payload(std::move(completion.bytes))});

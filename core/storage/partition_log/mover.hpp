@@ -9,6 +9,8 @@
 //   2. the original is renamed to `…-delete`;
 //   3. the copy gets the name of the partition.
 // After a crash LogDirectories keeps the original if it has its name, and else the complete copy.
+//
+// The scrubber's step runs ahead of the copy. Damage ends the move, as it would have prevented it.
 
 #include "core/runtime/gate.hpp"
 #include "core/storage/job.hpp"
@@ -50,6 +52,8 @@ private:
     void copy_next();
     void copy_file();
     void resume_file();
+    bool must_verify() const;
+    void verify();
     Instant throttled_until() const;
     Step copy_step(Completion completion);
     void end_pass();
@@ -68,6 +72,9 @@ private:
     std::uint64_t pass_bytes_ = 0;
     std::uint64_t left_bytes_ = 0;  // the size of to_copy_
     std::uint64_t moved_bytes_ = 0;
+    Offset unverified_{0};  // no_offset once the log is verified to its end
+    std::uint64_t verified_bytes_ = 0;
+    std::uint64_t read_bytes_ = 0;  // of all passes
     bool has_folder_ = false;
     bool is_cancelled_ = false;
     bool is_last_pass_ = false;
