@@ -103,7 +103,7 @@ private:
     bool has_lost_batches_;  // also those of a deleted topic with this name
     bool has_future_timestamps_ = false;
     std::vector<CommittedBatch> batches_;
-    std::map<std::pair<Offset, LeaderEpoch>, Instant> appends_;  // from end() on
+    std::map<std::pair<Offset, LeaderEpoch>, Instant> appends_;  // also of lost batches
     std::map<std::uint64_t, FileRecord> latest_;
     std::set<Offset> early_commits_;
     std::map<ProducerId, std::size_t> open_;  // the index of the first batch of each transaction
