@@ -110,7 +110,11 @@ std::optional<Wound> DiskDrive::shorten(const std::string& path, std::uint64_t s
     {
         // The cut ends the earlier wounds of this part, so it must keep what they have changed.
         const WithoutWounds sound(image_);
-        wound.former_bytes = image_.read(*inode, size, SIZE_MAX);
+        // That includes an outdated file, if it differs from the replaced one only in this part.
+        const InodeId replaced = image_.find(path).value_or(*inode);
+        const auto kept = std::size_t(size);
+        const bool has_same_start = image_.read(replaced, 0, kept) == image_.read(*inode, 0, kept);
+        wound.former_bytes = image_.read(has_same_start ? replaced : *inode, size, SIZE_MAX);
     }
     if (state != states_.end()) {
         state->second.cut_bytes += image_.size(*inode) - size;

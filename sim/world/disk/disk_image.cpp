@@ -57,6 +57,20 @@ void follow_repair(DiskImage& disk, std::vector<Wound>& wounds, InodeId original
     }
 }
 
+// The wound of an outdated file covers all of it, although only a part may differ from the file
+// that it has replaced. A truncation that removes every such byte leaves nothing to repair.
+void follow_truncation(DiskImage& disk, std::vector<Wound>& wounds, InodeId id, std::size_t size) {
+    const auto keeps_only_sound_bytes = [&](const std::string& path) {
+        const WithoutWounds without(disk);
+        const auto sound = disk.find(path);
+        return sound && disk.read(*sound, 0, size) == disk.read(id, 0, size);
+    };
+    for (Wound& wound : wounds) {
+        if (wound.file != id || !wound.former_file || !disk.is_open(wound)) continue;
+        wound.is_overwritten = keeps_only_sound_bytes(wound.path);
+    }
+}
+
 std::size_t inode_index(InodeId id) {
     return static_cast<std::size_t>(id.value());
 }
@@ -257,6 +271,7 @@ void DiskImage::append_part(InodeId id, const Payload& payload, std::uint64_t by
 void DiskImage::truncate(InodeId id, std::uint64_t size, WallTime now) {
     File& f = file(id);
     CHECK(size <= f.bytes.size(), "to {} of {}", size, f.bytes.size());
+    follow_truncation(*this, wounds_, id, static_cast<std::size_t>(size));
     const auto cut = f.bytes.begin() + static_cast<std::ptrdiff_t>(size);
     ++f.changes;
     std::vector<std::uint8_t> removed(cut, f.bytes.end());
