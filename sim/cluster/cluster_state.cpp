@@ -39,7 +39,13 @@ std::int16_t ScenarioCluster::metadata_version(NodeId node) {
 std::optional<NodeId> ScenarioCluster::controller() {
     std::optional<NodeId> found;
     LeaderEpoch newest{-1};
-    for (const std::string& name : candidates()) {
+    std::vector<std::string> names = candidates();
+    // A broker leaves the set-up as soon as a step removes it. In ZooKeeper mode, it can be the
+    // controller until it has stopped, which waits for earlier steps and for its replicas to move.
+    for (const std::string& name : scenario_.removed_names) {
+        if (scenario_.is_zookeeper_mode && configs_.contains(name)) names.push_back(name);
+    }
+    for (const std::string& name : names) {
         const NodeId node = *world_.find_node(name);
         LeaderEpoch epoch{-1};
         if (auto* const service = metadata(node); service != nullptr && service->is_active())
