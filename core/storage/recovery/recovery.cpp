@@ -149,6 +149,8 @@ Step RecoveryJob::run_phase(Completion& completion) {
             return list_segments(completion);
         case Phase::seal:
             return load_seal();
+        case Phase::merge:
+            return look_for_merge();
         case Phase::epochs:
             return load_epochs();
         case Phase::aborted:

@@ -32,6 +32,7 @@ private:
         list,
         sort,
         seal,
+        merge,
         epochs,
         aborted,
         other_snapshots,
@@ -149,6 +150,9 @@ private:
 
     // --- recovery_seal.cpp
     Step load_seal();
+    bool has_vanished_successor(std::size_t index) const;
+    Step look_for_merge();
+    Step adopt_seal(bool is_outdated);
     void note_broken_seal(const std::string& reason);
     bool is_seal_outdated() const;
     void expect_records();
@@ -191,7 +195,7 @@ private:
     std::shared_ptr<RecoveredLog> result_;
     Phase phase_ = Phase::list;
     std::deque<DiskOp> queue_;  // runs before the next phase
-    Job reading_;               // reads a whole small file, or completes interrupted swaps
+    Job reading_;               // reads a whole file, or completes interrupted swaps
     std::shared_ptr<std::vector<std::uint8_t>> content_;
     bool is_missing_ = false;
 
@@ -219,6 +223,9 @@ private:
     std::optional<Unconfirmed> after_rise_;   // its last batch, if that begins an unsealed epoch
     std::optional<Unconfirmed> unconfirmed_;
     std::optional<AbortCheck> abort_check_;
+
+    std::size_t probed_count_ = 0;        // look_for_merge() has considered this many segments
+    std::shared_ptr<Offset> probed_end_;  // where the batches of the last of them end
 
     DecodedSeal file_;  // the seal, as it is to be written
     Seal saved_;        // as it is in its file

@@ -50,6 +50,32 @@ bool has_index_before(const std::vector<runtime::DirectoryEntry>& entries, Offse
     });
 }
 
+// Sets `end` to the offset after the last batch of a segment. It stays if any batch is invalid.
+Job find_end_of_segment(std::string path, std::shared_ptr<Offset> end) {
+    return [path = std::move(path),
+            end = std::move(end),
+            scanner = std::optional<BatchScanner>(),
+            reached = no_offset,
+            has_begun = false,
+            is_over = false](Completion completion) mutable -> Step {
+        if (completion.error || is_over) return Finished{completion.error};
+        if (!std::exchange(has_begun, true)) return OpenFile{scratch_slot, path};
+        if (scanner) {
+            scanner->feed(completion.bytes.view());
+        } else {
+            scanner.emplace(0, completion.size, CheckCrc::yes);
+        }
+        ScanResult result = scanner->next();
+        for (; std::holds_alternative<ScannedBatch>(result); result = scanner->next())
+            reached = std::get<ScannedBatch>(result).facts.last_offset + 1;
+        if (const auto* wants = std::get_if<WantsBytes>(&result))
+            return ReadFile{scratch_slot, wants->position, wants->max_bytes};
+        if (std::holds_alternative<EndOfScan>(result)) *end = reached;
+        is_over = true;
+        return CloseFile{scratch_slot};
+    };
+}
+
 }  // namespace
 
 Step RecoveryJob::load_seal() {
@@ -67,7 +93,45 @@ Step RecoveryJob::load_seal() {
         note_broken_seal(has_seal_file_ ? decoded.error().text() : "it is missing");
     }
     content_.reset();
-    if (has_seal_ && is_seal_outdated()) {
+    return look_for_merge();
+}
+
+// True if the seal knows of a segment that began between this one and the next file. That segment
+// is lost, or compaction has merged it into this one.
+bool RecoveryJob::has_vanished_successor(std::size_t index) const {
+    const auto& claims = file_.seal.segments;
+    const Offset next = found_[index + 1].base;
+    const auto later = claims.upper_bound(found_[index].base);
+    if (later != claims.end() && later->first < next) return true;
+    // The active segment has no claim, but the snapshot at its base tells it from a gap.
+    const SegmentClaim* const claim = claim_of(index);
+    return claim != nullptr && claim->has_snapshot && claim->end < next;
+}
+
+// Suppose that an outdated seal knows [0, 10), which has since absorbed [10, 20). If the seal were
+// believed, recovery or a repair would cut the file at 10, and 10 to 19 could pass for a gap. Sizes
+// do not always show a merge: the file can be as large as before, or have no claim. But compaction
+// keeps the last batch, so a merged segment reaches the next file, and one before a loss does not.
+Step RecoveryJob::look_for_merge() {
+    if (const auto end = std::exchange(probed_end_, nullptr)) {
+        if (*end == found_[probed_count_].base) return adopt_seal(true);
+    }
+    if (!has_seal_ || plan_.seal) return adopt_seal(false);
+    if (is_seal_outdated()) return adopt_seal(true);
+    while (plan_.checks_integrity && probed_count_ + 1 < found_.size()) {
+        const std::size_t index = probed_count_++;
+        if (!has_vanished_successor(index)) continue;
+        phase_ = Phase::merge;
+        probed_end_ = std::make_shared<Offset>(no_offset);
+        reading_ =
+            find_end_of_segment(segment_path(found_[index].base, SegmentFile::log), probed_end_);
+        return reading_({});
+    }
+    return adopt_seal(false);
+}
+
+Step RecoveryJob::adopt_seal(bool is_outdated) {
+    if (is_outdated) {
         has_seal_ = false;
         if (found_.front().base > file_.seal.first_base)
             find(std::string(seal_file_name), "it is outdated, or its first segments are missing");
