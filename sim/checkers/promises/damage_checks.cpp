@@ -5,6 +5,7 @@
 #include "core/protocol/batch/header_fields.hpp"
 #include "core/raft/snapshot_file.hpp"
 #include "core/storage/atomic_file.hpp"
+#include "core/storage/compaction/swap.hpp"
 #include "core/storage/integrity/directory_check.hpp"
 #include "core/storage/integrity/seal.hpp"
 #include "sim/properties/server_files.hpp"
@@ -256,6 +257,33 @@ bool is_left_from_deletion(const DiskImage& disk, const Wound& wound) {
            !has_open_wound(disk, segment);
 }
 
+// A crash can interrupt a swap after its commit. The compacted segment then has all that the log
+// needs of the old ones, and a start removes them unread. While a `.cleaned` file is left at or
+// below its base, the swap is undone instead, and the old segments count.
+bool is_replaced_by_swap(const DiskImage& disk, const Wound& wound) {
+    const auto name = segment_file_of(wound);
+    const std::string folder = storage::parent_of(wound.path);
+    const auto entries = disk.list(folder);
+    if (!name || name->kind != storage::SegmentFile::log || !entries || !disk.is_open(wound))
+        return false;
+    std::optional<Offset> base;
+    Offset first_cleaned(INT64_MAX);
+    for (const runtime::DirectoryEntry& entry : *entries) {
+        const auto file =
+            storage::parse_segment_file_name(entry.name.substr(0, entry.name.rfind('.')));
+        if (!file || file->base > name->base) continue;
+        if (entry.name.ends_with(storage::cleaned_suffix))
+            first_cleaned = std::min(first_cleaned, file->base);
+        if (entry.name.ends_with(storage::swap_suffix) && file->kind == name->kind)
+            base = file->base;
+    }
+    if (!base || first_cleaned <= *base) return false;
+    FileSegment swap{folder, *base, std::string(storage::swap_suffix)};
+    read_batches(disk, swap);
+    return swap.fault.empty() && !swap.batches.empty() &&
+           name->base <= swap.batches.back().facts.last_offset;
+}
+
 }  // namespace
 
 // `fault` completes a sentence about the file, and is null if the property holds.
@@ -364,7 +392,8 @@ void DamageChecks::see_start(NodeId node) {
         if (is_unmet && wound.sort != Wound::Sort::changed &&
             is_superseded_snapshot(disk, wound.path))
             known.forgiven_effects = UINT64_MAX;
-        if (is_unmet && is_left_from_deletion(disk, wound)) known.forgiven_effects = UINT64_MAX;
+        if (is_unmet && (is_left_from_deletion(disk, wound) || is_replaced_by_swap(disk, wound)))
+            known.forgiven_effects = UINT64_MAX;
     }
 }
 
