@@ -96,16 +96,20 @@ Step RecoveryJob::load_seal() {
     return look_for_merge();
 }
 
-// True if the seal knows of a segment that began between this one and the next file. That segment
-// is lost, or compaction has merged it into this one.
+// True if the seal knows of a segment that began between this one and the next file, and compaction
+// may have merged it into this one. A swap removes its index, so one that is left shows a loss. The
+// scan alone could be misled by a flipped bit in the offset of the last batch, which has no CRC.
 bool RecoveryJob::has_vanished_successor(std::size_t index) const {
+    const auto has_vanished = [&](Offset base) {
+        return base < found_[index + 1].base &&
+               !has_entry_named(entries_, segment_file_name(base, SegmentFile::offset_index));
+    };
     const auto& claims = file_.seal.segments;
-    const Offset next = found_[index + 1].base;
     const auto later = claims.upper_bound(found_[index].base);
-    if (later != claims.end() && later->first < next) return true;
+    if (later != claims.end() && has_vanished(later->first)) return true;
     // The active segment has no claim, but the snapshot at its base tells it from a gap.
     const SegmentClaim* const claim = claim_of(index);
-    return claim != nullptr && claim->has_snapshot && claim->end < next;
+    return claim != nullptr && claim->has_snapshot && has_vanished(claim->end);
 }
 
 // Suppose that an outdated seal knows [0, 10), which has since absorbed [10, 20). If the seal were
