@@ -74,7 +74,7 @@ private:
     std::uint64_t moved_bytes_ = 0;
     Offset unverified_{0};  // no_offset once the log is verified to its end
     std::uint64_t verified_bytes_ = 0;
-    std::uint64_t read_bytes_ = 0;  // of all passes
+    std::uint64_t read_bytes_ = 0;  // the sum over all passes
     bool has_folder_ = false;
     bool is_cancelled_ = false;
     bool is_last_pass_ = false;
