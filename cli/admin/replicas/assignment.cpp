@@ -84,7 +84,7 @@ Expected<PlanFile, InputError> parse_assignment(std::string_view text, const std
     return Unexpected{malformed(where, "the plan has no partitions")};
 }
 
-Json json_of(const Assignment& assignment) {
+Json json_of(const Assignment& assignment, const WantedDirectories& directories) {
     Json json;
     json["version"] = 1;
     json["partitions"] = Json::array();
@@ -93,8 +93,12 @@ Json json_of(const Assignment& assignment) {
         entry["topic"] = partition.topic;
         entry["partition"] = partition.partition.value();
         entry["replicas"] = Json::array();
-        for (const NodeId replica : replicas)
+        for (const NodeId replica : replicas) {
             entry["replicas"].push_back(replica.value());
+            if (directories.empty()) continue;
+            const auto path = directories.find({partition, replica});
+            entry["log_dirs"].push_back(path == directories.end() ? "any" : path->second);
+        }
         json["partitions"].push_back(std::move(entry));
     }
     return json;

@@ -8,6 +8,7 @@
 #include "core/client/admin/replicas.hpp"
 #include "core/client/cluster_view.hpp"
 #include "core/client/operations/assignment.hpp"
+#include "core/client/operations/placements.hpp"
 
 #include <cstdint>
 #include <map>
@@ -21,8 +22,8 @@ namespace glasslog::cli {
 namespace operations = client::operations;
 using operations::Assignment;
 
-// The log directory of a replica, by partition and broker.
-using WantedDirectories = std::map<std::pair<client::TopicPartition, NodeId>, std::string>;
+// The path of each replica's log directory.
+using WantedDirectories = std::map<operations::ReplicaOnBroker, std::string>;
 
 struct PlanFile {
     Assignment replicas;
@@ -33,6 +34,8 @@ struct PlanFile {
 //
 // {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}
 Expected<PlanFile, InputError> parse_assignment(std::string_view text, const std::string& where);
-Json json_of(const Assignment& assignment);
+
+// Returns a plan file. It has log_dirs only if `directories` is not empty.
+Json json_of(const Assignment& assignment, const WantedDirectories& directories = {});
 
 }  // namespace glasslog::cli

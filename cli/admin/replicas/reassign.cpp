@@ -1,5 +1,6 @@
 #include "cli/admin/replicas/reassign.hpp"
 
+#include "cli/admin/maintenance/maintenance.hpp"
 #include "cli/admin/replicas/log_ends.hpp"
 #include "core/client/operations/balance.hpp"
 #include "core/os/process.hpp"
@@ -17,6 +18,8 @@ namespace {
 using client::ClientError;
 using client::TopicPartition;
 using client::TopicView;
+using operations::DirectoryMove;
+using operations::Placements;
 using protocol::WireError;
 
 constexpr Duration progress_interval = Duration::seconds(1);
@@ -111,6 +114,36 @@ Reassigner::Result<Reassigner::Situation> Reassigner::look() {
     return Situation{std::move(*topics), std::move(*brokers), std::move(*ongoing)};
 }
 
+Reassigner::Result<operations::Inspection> Reassigner::inspect() {
+    return inspect_cluster(session_, replicas_.cluster());
+}
+
+// Returns the present directories of those replicas that the plan places, if they exist.
+Reassigner::Result<WantedDirectories> Reassigner::find_origins() {
+    WantedDirectories origins;
+    if (directories_.empty()) return origins;
+    const operations::Inspection inspection = TRY(inspect());
+    for (const auto& [replica, placement] : operations::placements_of(inspection)) {
+        if (directories_.contains(replica)) origins[replica] = placement.directory;
+    }
+    return origins;
+}
+
+// Returns the replicas that are moving between directories.
+Reassigner::Result<Placements> Reassigner::find_moves() {
+    const operations::Inspection inspection = TRY(inspect());
+    for (const auto& [id, broker] : inspection.brokers) {
+        if (broker.is_up()) continue;
+        fmt::print(stderr,
+                   "glasslog reassign: node {} does not answer, so any moves between its log "
+                   "directories are left out\n",
+                   id);
+    }
+    Placements placements = operations::placements_of(inspection);
+    std::erase_if(placements, [](const auto& one) { return !one.second.move; });
+    return placements;
+}
+
 // --- the target ---------------------------------------------------------------------------------
 
 Expected<Assignment, InputError> Reassigner::balanced_target(const Situation& situation,
@@ -181,10 +214,13 @@ ExitCode Reassigner::start() {
     Assignment before;
     for (const auto& [partition, replicas] : *target)
         before[partition] = current.at(partition);
+    const auto origins = find_origins();
+    if (!origins) return report(origins.error());
     if (flags_.is_rehearsal) {
         if (flags_.is_json) {
-            fmt::print("{}\n", to_text(cli::json_of(*target)));
+            fmt::print("{}\n", to_text(cli::json_of(*target, directories_)));
         } else {
+            print_moves(*origins);
             print_changes(before, *target);
         }
         return ExitCode::done;
@@ -200,7 +236,7 @@ ExitCode Reassigner::start() {
                    "it is restarted\n",
                    broker.id);
     }
-    return carry_out(*situation, before, *target);
+    return carry_out(*situation, before, *target, *origins);
 }
 
 Reassigner::Result<client::PartitionResults> Reassigner::send(const Assignment& target) {
@@ -226,10 +262,10 @@ Reassigner::Result<void> Reassigner::apply(const operations::ThrottleChanges& ch
         [&](auto done) { replicas_.alter_topics(changes.topics, std::move(done)); });
 }
 
-Reassigner::Result<void> Reassigner::move_to_directories() {
-    if (directories_.empty()) return {};
+Reassigner::Result<void> Reassigner::move_to(const WantedDirectories& directories) {
+    if (directories.empty()) return {};
     TRY(session_.wait<void>([&](auto done) { replicas_.cluster().refresh(std::move(done)); }));
-    for (const auto& wanted : directories_) {
+    for (const auto& wanted : directories) {
         TRY(session_.wait<void>([&](auto done) {
             replicas_.move_to_directory(wanted.first.second,
                                         wanted.first.first,
@@ -237,15 +273,29 @@ Reassigner::Result<void> Reassigner::move_to_directories() {
                                         std::move(done));
         }));
     }
-    if (!flags_.is_json)
-        fmt::print("moves between log directories: {}; glasslog status shows the unfinished ones\n",
-                   directories_.size());
     return {};
+}
+
+void Reassigner::print_moves(const WantedDirectories& origins) const {
+    if (directories_.empty()) return;
+    std::size_t count = 0;
+    for (const auto& [replica, path] : directories_) {
+        const auto origin = origins.find(replica);
+        if (origin != origins.end() && origin->second == path) continue;
+        ++count;
+        fmt::print("{} on node {}: {}-> {}\n",
+                   replica.first.text(),
+                   replica.second,
+                   origin == origins.end() ? "" : origin->second + " ",
+                   path);
+    }
+    fmt::print("moves between log directories: {}\n", count);
 }
 
 ExitCode Reassigner::carry_out(const Situation& situation,
                                const Assignment& before,
-                               const Assignment& target) {
+                               const Assignment& target,
+                               const WantedDirectories& origins) {
     if (flags_.throttle) {
         const auto throttled =
             apply(operations::throttle(before, target, situation.ongoing, *flags_.throttle),
@@ -256,10 +306,11 @@ ExitCode Reassigner::carry_out(const Situation& situation,
     if (!results) return report(results.error());
     if (flags_.is_json) {
         Json json;
-        json["previous"] = cli::json_of(before);
-        json["plan"] = cli::json_of(target);
+        json["previous"] = cli::json_of(before, origins);
+        json["plan"] = cli::json_of(target, directories_);
         fmt::print("{}\n", to_text(json));
     } else {
+        print_moves(origins);
         print_changes(before, target);
     }
     std::set<TopicPartition> moving;
@@ -271,7 +322,7 @@ ExitCode Reassigner::carry_out(const Situation& situation,
         if (target.contains(partition) && !results->contains(partition)) moving.insert(partition);
     }
     const ExitCode code = report_results(*results, "started");
-    if (const auto moved = move_to_directories(); !moved) return report(moved.error());
+    if (const auto moved = move_to(directories_); !moved) return report(moved.error());
     if (flags_.waits) {
         const ExitCode waited = wait_for(moving);
         return code == ExitCode::done ? waited : code;
@@ -300,20 +351,19 @@ ExitCode Reassigner::cancel() {
     const auto situation = look();
     if (!situation) return report(situation.error());
     std::map<TopicPartition, std::optional<std::vector<NodeId>>> targets;
-    if (flags_.selection.names.empty()) {
-        for (const auto& [partition, reassignment] : situation->ongoing)
-            targets[partition] = std::nullopt;
-    } else {
-        const auto chosen = select_partitions(situation->topics, flags_.selection);
-        if (!chosen) return complain("reassign", chosen.error());
-        for (const TopicPartition& partition : *chosen) {
-            if (situation->ongoing.contains(partition)) targets[partition] = std::nullopt;
-        }
+    std::optional<std::set<TopicPartition>> chosen;
+    if (!flags_.selection.names.empty()) {
+        const auto selected = select_partitions(situation->topics, flags_.selection);
+        if (!selected) return complain("reassign", selected.error());
+        chosen.emplace(selected->begin(), selected->end());
+    }
+    for (const auto& [partition, reassignment] : situation->ongoing) {
+        if (!chosen || chosen->contains(partition)) targets[partition] = std::nullopt;
     }
     if (flags_.is_rehearsal) {
         for (const auto& [partition, none] : targets)
             fmt::print("would cancel {}\n", partition.text());
-        return ExitCode::done;
+        return cancel_moves(chosen);
     }
     client::PartitionResults results;
     if (!targets.empty()) {
@@ -324,9 +374,36 @@ ExitCode Reassigner::cancel() {
     }
     const ExitCode code = report_results(results, "cancelled");
     const bool is_idle = targets.size() == situation->ongoing.size() && code == ExitCode::done;
-    if (!is_idle) return code;
-    const auto unthrottled = unthrottle_all();
-    return unthrottled ? code : report(unthrottled.error());
+    if (is_idle) {
+        if (const auto unthrottled = unthrottle_all(); !unthrottled)
+            return report(unthrottled.error());
+    }
+    const ExitCode moves_code = cancel_moves(chosen);
+    return code == ExitCode::done ? moves_code : code;
+}
+
+// A broker cancels a move when it is asked for the replica's present directory.
+// chosen: nullopt for all partitions.
+ExitCode Reassigner::cancel_moves(const std::optional<std::set<TopicPartition>>& chosen) {
+    const auto moves = find_moves();
+    if (!moves) return report(moves.error());
+    ExitCode code = ExitCode::done;
+    for (const auto& [replica, placement] : *moves) {
+        if (chosen && !chosen->contains(replica.first)) continue;
+        if (!flags_.is_rehearsal) {
+            if (const auto kept = move_to({{replica, placement.directory}}); !kept) {
+                code = report(kept.error());
+                continue;
+            }
+            if (flags_.is_json) continue;
+        }
+        fmt::print("{} the move of {} on node {} to {}\n",
+                   flags_.is_rehearsal ? "would cancel" : "cancelled",
+                   replica.first.text(),
+                   replica.second,
+                   placement.move->target);
+    }
+    return code;
 }
 
 // --- progress -----------------------------------------------------------------------------------
@@ -355,12 +432,59 @@ Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress() {
     return all;
 }
 
+Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress_with_moves() {
+    Progresses all = TRY(find_progress());
+    const Placements moves = TRY(find_moves());
+    for (const auto& [replica, placement] : moves)
+        all[replica.first].moves[replica.second] = *placement.move;
+    return all;
+}
+
+// Adds the unfinished moves of `directories_` to `all`, and forgets those that have ended.
+// A move is done only when its replica is seen in the target. A broker that is down, or has given
+// up, lists no move either, and an operator who took that for the end would remove a disk in use.
+Reassigner::Result<void> Reassigner::follow_moves(Progresses& all) {
+    if (directories_.empty()) return {};
+    const operations::Inspection inspection = TRY(inspect());
+    const Placements placements = operations::placements_of(inspection);
+    WantedDirectories unfinished;
+    for (const auto& [replica, path] : directories_) {
+        const auto& [partition, broker] = replica;
+        const auto found = placements.find(replica);
+        std::optional<DirectoryMove> move;
+        if (found == placements.end()) {
+            if (!operations::is_unassigned(inspection, replica))
+                move = DirectoryMove{path, std::nullopt};
+        } else {
+            move = found->second.move;
+            if (!move && found->second.directory == path) continue;
+        }
+        if (move && move->target == path) {
+            all[partition].moves[broker] = *move;
+            unfinished[replica] = path;
+            continue;
+        }
+        abandoned_.insert(partition);
+        fmt::print(stderr,
+                   "glasslog reassign: {} on node {} has not moved to {}; unless the move was "
+                   "cancelled, the node's log says why\n",
+                   partition.text(),
+                   broker,
+                   path);
+    }
+    directories_ = std::move(unfinished);
+    return {};
+}
+
 std::string Reassigner::text_of(const TopicPartition& partition, const Progress& progress) {
     std::string text = partition.text() + ":";
-    for (const auto& [id, lag] : progress.lags) {
-        text += lag ? fmt::format(" to node {}: {} records behind;", id, *lag)
-                    : fmt::format(" to node {}: lag unknown;", id);
-    }
+    const auto lag_text = [](std::optional<std::int64_t> lag) {
+        return lag ? fmt::format("{} records behind", *lag) : "lag unknown";
+    };
+    for (const auto& [id, lag] : progress.lags)
+        text += fmt::format(" to node {}: {};", id, lag_text(lag));
+    for (const auto& [id, move] : progress.moves)
+        text += fmt::format(" on node {} to {}: {};", id, move.target, lag_text(move.lag));
     const std::vector<NodeId>& removing = progress.reassignment.removing;
     if (!removing.empty()) text += fmt::format(" then off node {};", nodes_text(removing));
     text.pop_back();
@@ -385,13 +509,18 @@ Json Reassigner::json_of(const Progresses& all) {
         one["lag"] = Json::object();
         for (const auto& [id, lag] : progress.lags)
             one["lag"][fmt::format("{}", id)] = lag ? Json(*lag) : Json();
+        for (const auto& [id, move] : progress.moves) {
+            Json& entry = one["log_dirs"][fmt::format("{}", id)];
+            entry["target"] = move.target;
+            entry["lag"] = move.lag ? Json(*move.lag) : Json();
+        }
         json.push_back(std::move(one));
     }
     return json;
 }
 
 ExitCode Reassigner::show_status() {
-    const auto all = find_progress();
+    const auto all = find_progress_with_moves();
     if (!all) return report(all.error());
     if (flags_.is_json) {
         fmt::print("{}\n", to_text(json_of(*all)));
@@ -404,28 +533,35 @@ ExitCode Reassigner::show_status() {
 }
 
 ExitCode Reassigner::wait() {
-    const auto all = find_progress();
+    const auto all = find_progress_with_moves();
     if (!all) return report(all.error());
     std::set<TopicPartition> partitions;
-    for (const auto& [partition, progress] : *all)
+    for (const auto& [partition, progress] : *all) {
         partitions.insert(partition);
+        for (const auto& [id, move] : progress.moves)
+            directories_[{partition, id}] = move.target;
+    }
     return wait_for(partitions);
 }
 
 // Prints each change of the progress.
-ExitCode Reassigner::wait_for(const std::set<TopicPartition>& partitions) {
+ExitCode Reassigner::wait_for(std::set<TopicPartition> partitions) {
+    for (const auto& [replica, path] : directories_)
+        partitions.insert(replica.first);
     std::string last;
     while (true) {
         auto all = find_progress();
         if (!all) return report(all.error());
         const bool is_idle = all->empty();
         std::erase_if(*all, [&](const auto& one) { return !partitions.contains(one.first); });
+        if (const auto followed = follow_moves(*all); !followed) return report(followed.error());
         if (all->empty()) {
-            if (!flags_.is_json) fmt::print("done: {}\n", partitions.size());
+            if (!flags_.is_json) fmt::print("done: {}\n", partitions.size() - abandoned_.size());
+            const ExitCode code = abandoned_.empty() ? ExitCode::done : ExitCode::failed;
             // The throttle of a broker also limits the reassignments of other commands.
-            if (!is_idle) return ExitCode::done;
+            if (!is_idle) return code;
             const auto unthrottled = unthrottle_all();
-            return unthrottled ? ExitCode::done : report(unthrottled.error());
+            return unthrottled ? code : report(unthrottled.error());
         }
         std::string now = fmt::format("in progress: {} of {}", all->size(), partitions.size());
         now += "; " + text_of(all->begin()->first, all->begin()->second);

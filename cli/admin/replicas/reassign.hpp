@@ -7,6 +7,7 @@
 #include "cli/common/session.hpp"
 #include "core/client/admin/admin.hpp"
 #include "core/client/admin/replicas.hpp"
+#include "core/client/operations/placements.hpp"
 #include "core/client/operations/throttle.hpp"
 
 #include <cstdint>
@@ -39,7 +40,7 @@ public:
     // Moves the replicas; with --wait, waits for the end.
     ExitCode start();
 
-    // Waits for all current reassignments, and removes the throttle.
+    // Waits for all current reassignments and moves between directories, and removes the throttle.
     ExitCode wait();
 
     ExitCode cancel();
@@ -57,6 +58,7 @@ private:
         client::Reassignment reassignment;
         NodeId leader = no_node;
         std::map<NodeId, std::optional<std::int64_t>> lags;
+        std::map<NodeId, operations::DirectoryMove> moves;
     };
 
     using Progresses = std::map<client::TopicPartition, Progress>;
@@ -70,14 +72,22 @@ private:
     Expected<Assignment, InputError> balanced_target(const Situation& situation,
                                                      const Assignment& chosen) const;
     Result<client::PartitionResults> send(const Assignment& target);
+    Result<operations::Inspection> inspect();
+    Result<WantedDirectories> find_origins();
+    Result<operations::Placements> find_moves();
     Result<Progresses> find_progress();
+    Result<Progresses> find_progress_with_moves();
+    Result<void> follow_moves(Progresses& all);
     Result<void> apply(const operations::ThrottleChanges& changes, const Situation& situation);
     Result<void> unthrottle_all();
-    Result<void> move_to_directories();
+    Result<void> move_to(const WantedDirectories& directories);
+    void print_moves(const WantedDirectories& origins) const;
     ExitCode carry_out(const Situation& situation,
                        const Assignment& before,
-                       const Assignment& target);
-    ExitCode wait_for(const std::set<client::TopicPartition>& partitions);
+                       const Assignment& target,
+                       const WantedDirectories& origins);
+    ExitCode cancel_moves(const std::optional<std::set<client::TopicPartition>>& chosen);
+    ExitCode wait_for(std::set<client::TopicPartition> partitions);
     ExitCode report(const client::ClientError& error) const;
     ExitCode report_results(const client::PartitionResults& results, const std::string& done) const;
 
@@ -88,7 +98,8 @@ private:
     const ReassignFlags& flags_;
     client::Admin admin_;
     client::ReplicaAdmin replicas_;
-    WantedDirectories directories_;  // the plan file names them
+    WantedDirectories directories_;  // those of the plan file, or of the moves to wait for
+    std::set<client::TopicPartition> abandoned_;  // their moves have ended in another directory
 };
 
 }  // namespace glasslog::cli

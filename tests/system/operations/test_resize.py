@@ -11,6 +11,7 @@ from operations.mixed_load import MixedLoad, new_cluster
 from harness.waiting import eventually
 
 FAST = {"glasslog.reactors": 1, "broker.session.timeout.ms": 3000, "broker.heartbeat.interval.ms": 300}
+MOVE_RATE = "replica.alter.log.dirs.io.max.bytes.per.second"
 
 
 def run(nodes, line, **more):
@@ -171,16 +172,86 @@ def test_a_move_between_directories_is_throttled_and_outlasts_a_crash(cluster, t
         {"topic": "orders", "partition": 0, "replicas": [1], "log_dirs": [str(second)]}]}))
     run(nodes, f"reassign --plan {plan}", code=1)
 
-    run(nodes, "config set --broker 1 cordoned.log.dirs= replica.alter.log.dirs.io.max.bytes.per.second=100000")
+    run(nodes, f"config set --broker 1 cordoned.log.dirs= {MOVE_RATE}=100000")
     run(nodes, f"reassign --plan {plan}")
     eventually(lambda: list(second.glob("orders-0.*-future/*.log")), "the move does not begin")
     node.kill()
     node.start()
     eventually(lambda: "between its log directories" in run(nodes, "status").stdout, "the move does not go on")
     assert not (second / "orders-0").exists()
-    run(nodes, "config unset --broker 1 replica.alter.log.dirs.io.max.bytes.per.second")
+    run(nodes, f"config unset --broker 1 {MOVE_RATE}")
     eventually((second / "orders-0").exists, "the move does not end")
     assert run(nodes, "consume orders --from-beginning --exit-at-end").stdout.count("\n") == 30_000
+
+
+@pytest.fixture
+def slow_move(cluster, tmp_path):
+    """Returns two brokers, a plan that moves orders-0 slowly within the second, and its target."""
+    nodes = cluster(["combined", "broker"], {**FAST, "quota.window.num": 2}, start=False)
+    node = nodes.node(2)
+    second = node.scratch / "second"
+    node.own_config |= {"log.dirs": f"{node.data},{second}", "cordoned.log.dirs": second}
+    nodes.start()
+    run(nodes, "topic create orders --partitions 1 --replication-factor 1")
+    run(nodes, "reassign orders-0 --to 2 --wait")
+    run(nodes, "produce orders", input=("x" * 999 + "\n") * 30_000)
+    run(nodes, f"config set --broker 2 cordoned.log.dirs= {MOVE_RATE}=100000")
+    plan = tmp_path / "plan.json"
+    plan.write_text(json.dumps({"partitions": [
+        {"topic": "orders", "partition": 0, "replicas": [2], "log_dirs": [str(second)]}]}))
+    return nodes, plan, second
+
+
+def wait_for_output(process, words):
+    assert any(words in line for line in process.stdout), f"the command has ended without '{words}'"
+
+
+def test_reassign_shows_and_cancels_a_move_between_directories(slow_move, spawn):
+    nodes, plan, second = slow_move
+    assert f"on node 2: {nodes.node(2).data} -> {second}" in run(nodes, f"reassign --plan {plan} --dry-run").stdout
+    rehearsed = json.loads(run(nodes, f"reassign --plan {plan} --dry-run --json").stdout)
+    assert rehearsed["partitions"] == json.loads(plan.read_text())["partitions"]
+
+    started = json.loads(run(nodes, f"reassign --plan {plan} --json").stdout)
+    assert started["previous"]["partitions"][0]["log_dirs"] == [str(nodes.node(2).data)]
+    assert "would cancel the move of orders-0" in run(nodes, "reassign --cancel --dry-run").stdout
+    [status] = json.loads(run(nodes, "reassign --status --json").stdout)
+    assert status["log_dirs"]["2"]["target"] == str(second)
+
+    waiting = spawn("reassign", "--wait", "-b", nodes.bootstrap())
+    wait_for_output(waiting, f"on node 2 to {second}")
+    assert "cancelled the move of orders-0" in run(nodes, "reassign --cancel").stdout
+    wait_for_line(waiting, f"has not moved to {second}")
+    assert waiting.wait(timeout=60) == 1
+    assert "partitions in progress: 0" in run(nodes, "reassign --status").stdout
+    assert not (second / "orders-0").exists()
+
+
+def test_reassign_waits_for_a_move_between_directories_while_its_broker_is_down(slow_move, spawn):
+    nodes, plan, second = slow_move
+    waiting = spawn("reassign", "--plan", str(plan), "--wait", "-b", nodes.bootstrap())
+    wait_for_output(waiting, "records behind")
+    eventually(lambda: list(second.glob("orders-0.*-future/*.log")), "the move does not begin")
+
+    nodes.node(2).kill()
+    wait_for_output(waiting, "lag unknown")
+    nodes.node(2).start()
+    wait_for_output(waiting, "records behind")
+    run(nodes, f"config unset --broker 2 {MOVE_RATE}")
+
+    check_ends_well(waiting)
+    assert (second / "orders-0").exists()
+
+
+def test_reassign_stops_waiting_for_the_move_of_a_deleted_topic(slow_move, spawn):
+    nodes, plan, second = slow_move
+    waiting = spawn("reassign", "--plan", str(plan), "--wait", "-b", nodes.bootstrap())
+    wait_for_output(waiting, "records behind")
+
+    run(nodes, "topic delete orders")
+
+    wait_for_line(waiting, f"has not moved to {second}")
+    assert waiting.wait(timeout=60) == 1
 
 
 @pytest.mark.manual
