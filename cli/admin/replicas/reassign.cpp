@@ -89,6 +89,30 @@ Expected<void, InputError> check_brokers(const std::vector<client::BrokerView>& 
     return {};
 }
 
+// Returns the replicas that are moving between directories.
+Placements moves_in(const operations::Inspection& inspection) {
+    Placements placements = operations::placements_of(inspection);
+    std::erase_if(placements, [](const auto& one) { return !one.second.move; });
+    return placements;
+}
+
+// Warns of each silent broker that has replicas in `topics`, and returns whether there is one.
+bool warn_of_unknown_moves(const std::set<NodeId>& silent, const std::vector<TopicView>& topics) {
+    std::set<NodeId> owners;
+    for (const auto& [partition, replicas] : operations::current_assignment(topics, {})) {
+        std::ranges::copy_if(replicas, std::inserter(owners, owners.end()), [&](NodeId id) {
+            return silent.contains(id);
+        });
+    }
+    for (const NodeId id : owners) {
+        fmt::print(stderr,
+                   "glasslog reassign: node {} has not answered, so its moves between log "
+                   "directories are unknown; repeat this when it is running\n",
+                   id);
+    }
+    return !owners.empty();
+}
+
 }  // namespace
 
 Reassigner::Reassigner(Session& session, const ReassignFlags& flags)
@@ -127,21 +151,6 @@ Reassigner::Result<WantedDirectories> Reassigner::find_origins() {
         if (directories_.contains(replica)) origins[replica] = placement.directory;
     }
     return origins;
-}
-
-// Returns the replicas that are moving between directories.
-Reassigner::Result<Placements> Reassigner::find_moves() {
-    const operations::Inspection inspection = TRY(inspect());
-    for (const auto& [id, broker] : inspection.brokers) {
-        if (broker.is_up()) continue;
-        fmt::print(stderr,
-                   "glasslog reassign: node {} does not answer, so any moves between its log "
-                   "directories are left out\n",
-                   id);
-    }
-    Placements placements = operations::placements_of(inspection);
-    std::erase_if(placements, [](const auto& one) { return !one.second.move; });
-    return placements;
 }
 
 // --- the target ---------------------------------------------------------------------------------
@@ -262,18 +271,12 @@ Reassigner::Result<void> Reassigner::apply(const operations::ThrottleChanges& ch
         [&](auto done) { replicas_.alter_topics(changes.topics, std::move(done)); });
 }
 
-Reassigner::Result<void> Reassigner::move_to(const WantedDirectories& directories) {
-    if (directories.empty()) return {};
-    TRY(session_.wait<void>([&](auto done) { replicas_.cluster().refresh(std::move(done)); }));
-    for (const auto& wanted : directories) {
-        TRY(session_.wait<void>([&](auto done) {
-            replicas_.move_to_directory(wanted.first.second,
-                                        wanted.first.first,
-                                        wanted.second,
-                                        std::move(done));
-        }));
-    }
-    return {};
+// The broker must be in the client's view of the cluster, as it is after inspect().
+Reassigner::Result<void> Reassigner::move_to(const operations::ReplicaOnBroker& replica,
+                                             const std::string& path) {
+    return session_.wait<void>([&](auto done) {
+        replicas_.move_to_directory(replica.second, replica.first, path, std::move(done));
+    });
 }
 
 void Reassigner::print_moves(const WantedDirectories& origins) const {
@@ -283,10 +286,10 @@ void Reassigner::print_moves(const WantedDirectories& origins) const {
         const auto origin = origins.find(replica);
         if (origin != origins.end() && origin->second == path) continue;
         ++count;
-        fmt::print("{} on node {}: {}-> {}\n",
+        fmt::print("{} on node {}: {}{}\n",
                    replica.first.text(),
                    replica.second,
-                   origin == origins.end() ? "" : origin->second + " ",
+                   origin == origins.end() ? "" : origin->second + " -> ",
                    path);
     }
     fmt::print("moves between log directories: {}\n", count);
@@ -322,7 +325,9 @@ ExitCode Reassigner::carry_out(const Situation& situation,
         if (target.contains(partition) && !results->contains(partition)) moving.insert(partition);
     }
     const ExitCode code = report_results(*results, "started");
-    if (const auto moved = move_to(directories_); !moved) return report(moved.error());
+    for (const auto& [replica, path] : directories_) {
+        if (const auto moved = move_to(replica, path); !moved) return report(moved.error());
+    }
     if (flags_.waits) {
         const ExitCode waited = wait_for(moving);
         return code == ExitCode::done ? waited : code;
@@ -385,24 +390,34 @@ ExitCode Reassigner::cancel() {
 // A broker cancels a move when it is asked for the replica's present directory.
 // chosen: nullopt for all partitions.
 ExitCode Reassigner::cancel_moves(const std::optional<std::set<TopicPartition>>& chosen) {
-    const auto moves = find_moves();
-    if (!moves) return report(moves.error());
+    const auto before = inspect();
+    if (!before) return report(before.error());
+    warn_of_unknown_moves(before->missing_brokers(), before->topics);
     ExitCode code = ExitCode::done;
-    for (const auto& [replica, placement] : *moves) {
+    WantedDirectories origins;
+    for (const auto& [replica, placement] : moves_in(*before)) {
         if (chosen && !chosen->contains(replica.first)) continue;
-        if (!flags_.is_rehearsal) {
-            if (const auto kept = move_to({{replica, placement.directory}}); !kept) {
-                code = report(kept.error());
-                continue;
-            }
-            if (flags_.is_json) continue;
+        if (flags_.is_rehearsal) {
+            fmt::print("would cancel the move of {} on node {}\n",
+                       replica.first.text(),
+                       replica.second);
+        } else if (const auto kept = move_to(replica, placement.directory); !kept) {
+            code = report(kept.error());
+        } else {
+            origins[replica] = placement.directory;
         }
-        fmt::print("{} the move of {} on node {} to {}\n",
-                   flags_.is_rehearsal ? "would cancel" : "cancelled",
-                   replica.first.text(),
-                   replica.second,
-                   placement.move->target);
     }
+    if (origins.empty() || flags_.is_json) return code;
+    // A move that has ended before its cancellation arrives is undone by a new one.
+    const auto after = inspect();
+    if (!after) return report(after.error());
+    const auto returning_count = std::ranges::count_if(moves_in(*after), [&](const auto& one) {
+        return origins.contains(one.first);
+    });
+    fmt::print("cancelled moves between log directories: {}\n", origins.size());
+    if (returning_count > 0)
+        fmt::print("had already moved, and are moving back: {}; see glasslog reassign --status\n",
+                   returning_count);
     return code;
 }
 
@@ -432,11 +447,15 @@ Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress() {
     return all;
 }
 
-Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress_with_moves() {
+Reassigner::Result<Reassigner::Progresses> Reassigner::find_progress_with_moves(
+    const operations::Inspection& inspection) {
     Progresses all = TRY(find_progress());
-    const Placements moves = TRY(find_moves());
-    for (const auto& [replica, placement] : moves)
-        all[replica.first].moves[replica.second] = *placement.move;
+    Assignment current = operations::current_assignment(inspection.topics, {});
+    for (const auto& [replica, placement] : moves_in(inspection)) {
+        const auto& [partition, broker] = replica;
+        if (!all.contains(partition)) all[partition].reassignment.replicas = current[partition];
+        all[partition].moves[broker] = *placement.move;
+    }
     return all;
 }
 
@@ -520,7 +539,10 @@ Json Reassigner::json_of(const Progresses& all) {
 }
 
 ExitCode Reassigner::show_status() {
-    const auto all = find_progress_with_moves();
+    const auto inspection = inspect();
+    if (!inspection) return report(inspection.error());
+    warn_of_unknown_moves(inspection->missing_brokers(), inspection->topics);
+    const auto all = find_progress_with_moves(*inspection);
     if (!all) return report(all.error());
     if (flags_.is_json) {
         fmt::print("{}\n", to_text(json_of(*all)));
@@ -533,7 +555,9 @@ ExitCode Reassigner::show_status() {
 }
 
 ExitCode Reassigner::wait() {
-    const auto all = find_progress_with_moves();
+    const auto inspection = inspect();
+    if (!inspection) return report(inspection.error());
+    const auto all = find_progress_with_moves(*inspection);
     if (!all) return report(all.error());
     std::set<TopicPartition> partitions;
     for (const auto& [partition, progress] : *all) {
@@ -541,7 +565,13 @@ ExitCode Reassigner::wait() {
         for (const auto& [id, move] : progress.moves)
             directories_[{partition, id}] = move.target;
     }
-    return wait_for(partitions);
+    const ExitCode code = wait_for(partitions);
+    const std::set<NodeId> silent = inspection->missing_brokers();
+    if (code != ExitCode::done || silent.empty()) return code;
+    // A silent broker does not matter if the reassignments have taken all its replicas away.
+    const auto after = look();
+    if (!after) return report(after.error());
+    return warn_of_unknown_moves(silent, after->topics) ? ExitCode::failed : code;
 }
 
 // Prints each change of the progress.

@@ -74,13 +74,12 @@ private:
     Result<client::PartitionResults> send(const Assignment& target);
     Result<operations::Inspection> inspect();
     Result<WantedDirectories> find_origins();
-    Result<operations::Placements> find_moves();
     Result<Progresses> find_progress();
-    Result<Progresses> find_progress_with_moves();
+    Result<Progresses> find_progress_with_moves(const operations::Inspection& inspection);
     Result<void> follow_moves(Progresses& all);
     Result<void> apply(const operations::ThrottleChanges& changes, const Situation& situation);
     Result<void> unthrottle_all();
-    Result<void> move_to(const WantedDirectories& directories);
+    Result<void> move_to(const operations::ReplicaOnBroker& replica, const std::string& path);
     void print_moves(const WantedDirectories& origins) const;
     ExitCode carry_out(const Situation& situation,
                        const Assignment& before,

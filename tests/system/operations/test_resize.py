@@ -216,11 +216,11 @@ def test_reassign_shows_and_cancels_a_move_between_directories(slow_move, spawn)
     assert started["previous"]["partitions"][0]["log_dirs"] == [str(nodes.node(2).data)]
     assert "would cancel the move of orders-0" in run(nodes, "reassign --cancel --dry-run").stdout
     [status] = json.loads(run(nodes, "reassign --status --json").stdout)
-    assert status["log_dirs"]["2"]["target"] == str(second)
+    assert status["log_dirs"]["2"]["target"] == str(second) and status["replicas"] == [2]
 
     waiting = spawn("reassign", "--wait", "-b", nodes.bootstrap())
     wait_for_output(waiting, f"on node 2 to {second}")
-    assert "cancelled the move of orders-0" in run(nodes, "reassign --cancel").stdout
+    assert "cancelled moves between log directories: 1" in run(nodes, "reassign --cancel").stdout
     wait_for_line(waiting, f"has not moved to {second}")
     assert waiting.wait(timeout=60) == 1
     assert "partitions in progress: 0" in run(nodes, "reassign --status").stdout
@@ -235,6 +235,7 @@ def test_reassign_waits_for_a_move_between_directories_while_its_broker_is_down(
 
     nodes.node(2).kill()
     wait_for_output(waiting, "lag unknown")
+    assert "node 2 has not answered" in run(nodes, "reassign --wait", code=1).stderr
     nodes.node(2).start()
     wait_for_output(waiting, "records behind")
     run(nodes, f"config unset --broker 2 {MOVE_RATE}")
