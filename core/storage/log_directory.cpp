@@ -136,6 +136,7 @@ public:
     void mark_stray(const PartitionName& name, runtime::IoDone<void> done);
     void unmark(const std::string& folder);
     void remove_later(const std::string& folder);
+    void create_copy(const std::string& folder, runtime::IoDone<void> done);
     void discard_copy(const std::string& folder, runtime::IoDone<void> done);
     void end_adoption();
     void close_clean(BrokerEpoch epoch, runtime::IoDone<void> done);
@@ -566,6 +567,10 @@ void LogDirectory::State::delete_partition(const PartitionName& name, runtime::I
         });
 }
 
+void LogDirectory::State::create_copy(const std::string& folder, runtime::IoDone<void> done) {
+    run(run_in_order({MakeDirectory{folder}, SyncDirectory{path_}}), std::move(done));
+}
+
 void LogDirectory::State::discard_copy(const std::string& folder, runtime::IoDone<void> done) {
     const std::string to = folder.substr(0, folder.rfind('-')) + "-delete";
     run(run_in_order({RenamePath{folder, to, IfMissing::go_on}, SyncDirectory{path_}}),
@@ -659,6 +664,10 @@ void LogDirectory::delete_partition(const PartitionName& name, runtime::IoDone<v
 
 void LogDirectory::remove_later(const std::string& folder) {
     state_->remove_later(folder);
+}
+
+void LogDirectory::create_copy(const std::string& folder, runtime::IoDone<void> done) {
+    state_->create_copy(folder, std::move(done));
 }
 
 void LogDirectory::discard_copy(const std::string& folder, runtime::IoDone<void> done) {

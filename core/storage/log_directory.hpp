@@ -111,6 +111,10 @@ public:
     // Removes a folder with a name `…-delete` after file_delete_delay.
     void remove_later(const std::string& folder);
 
+    // Creates the empty folder `…-future` of a partition, durably, unless it exists. The calls of
+    // this and of discard_copy() take effect in their order.
+    void create_copy(const std::string& folder, runtime::IoDone<void> done);
+
     // Renames the unused copy `…-future` of a partition, durably, and then removes it.
     void discard_copy(const std::string& folder, runtime::IoDone<void> done);
 

@@ -243,6 +243,18 @@ void DirectorySet::set_cordoned(const std::set<std::size_t>& directories) {
         members_[index].is_cordoned = directories.contains(index);
 }
 
+void DirectorySet::create_copy(const ReplicaFolder& folder, Done done) {
+    const std::size_t to = *folder.directory;
+    if (members_[to].failure) return done({});
+    directories_.at(to).create_copy(folder.copy, reply_of(to, std::move(done)));
+}
+
+void DirectorySet::discard_copy(const ReplicaFolder& folder, Done done) {
+    const std::size_t to = *folder.directory;
+    if (members_[to].failure) return done({});
+    directories_.at(to).discard_copy(folder.copy, reply_of(to, std::move(done)));
+}
+
 void DirectorySet::begin_move(const ReplicaFolder& folder, Done done) {
     const std::size_t to = *folder.directory;
     if (!members_[to].host->reserve(folder.name, folder.id.topic)) {
@@ -250,7 +262,7 @@ void DirectorySet::begin_move(const ReplicaFolder& folder, Done done) {
         return done({Unexpected{IoError{IoCode::exists, paths_[to], 0, reason}}});
     }
     futures_[folder.id] = to;
-    done({});
+    create_copy(folder, std::move(done));
 }
 
 void DirectorySet::end_move(const ReplicaFolder& folder, const MoveEnd& end) {
@@ -258,8 +270,8 @@ void DirectorySet::end_move(const ReplicaFolder& folder, const MoveEnd& end) {
     const bool is_reserved = futures_.erase(folder.id) > 0;
     if (!end.has_moved) {
         if (is_reserved) members_[to].host->release(folder.name);
-        if (end.leftover.empty() || members_[to].failure) return;
-        return directories_.at(to).discard_copy(end.leftover, reply_of(to, [](const auto&) {}));
+        if (!end.leftover.empty()) discard_copy(folder, [](const auto&) {});
+        return;
     }
     CHECK(is_reserved, "a log is closed, and then removed, after the end of its move");
     const std::size_t from = places_.at(folder.id);

@@ -31,6 +31,7 @@ struct ReplicaFolder {
     PartitionId id;
     storage::PartitionName name;
     std::optional<std::size_t> directory = {};
+    std::string copy = {};  // for a move to `directory`: the path of its folder `…-future`
 };
 
 struct DirectoryReply {
@@ -82,7 +83,12 @@ public:
                     std::vector<storage::OffsetCheckpoint> offsets,
                     Done done);
 
-    // Fails if the directory has a folder of this name. Otherwise end_move() or remove() follows.
+    // The empty copy of a move that has to wait tells the next start about it.
+    void create_copy(const ReplicaFolder& folder, Done done);
+    void discard_copy(const ReplicaFolder& folder, Done done);
+
+    // Reserves the name, and creates the copy. Fails if the directory has a folder of this name.
+    // end_move() follows in any case.
     void begin_move(const ReplicaFolder& folder, Done done);
     void end_move(const ReplicaFolder& folder, const MoveEnd& end);
 

@@ -26,9 +26,28 @@ WireError ReplicaMoves::request(const PartitionId& id, std::size_t directory) {
         return WireError::invalid_topic_exception;
     if (directory == replica->place().wanted) return WireError::none;
     replica->want_directory(directory);
-    waiting_.insert(id);
+    enqueue(*replica);
     if (!running_) begin_next();
     return WireError::none;
+}
+
+// A wish for the present directory waits, too. The running move may be beyond cancelling, and the
+// replica then has to move back.
+void ReplicaMoves::enqueue(const Replica& replica) {
+    if (const auto replaced = waiting_.extract(replica.id())) drop(replaced.mapped());
+    const std::size_t to = replica.place().wanted;
+    const Uuid unique = runtime_.random.draw_uuid("replica.move", replica.name().topic);
+    const std::string copy =
+        directory_.paths()[to] + "/" + storage::future_directory_name(replica.name(), unique);
+    const Move move{{replica.id(), replica.name(), to, copy}, unique};
+    waiting_.emplace(replica.id(), move);
+    // After an error, the move tries again when it begins.
+    if (running_ && to != replica.place().directory)
+        directory_.ask(&DirectorySet::create_copy, move.folder, [](const DirectoryReply&) {});
+}
+
+void ReplicaMoves::drop(const Move& move) {
+    directory_.ask(&DirectorySet::discard_copy, move.folder, [](const DirectoryReply&) {});
 }
 
 void ReplicaMoves::configure(const metadata::ConfigLayers& layers) {
@@ -48,23 +67,33 @@ void ReplicaMoves::resume(const std::map<storage::PartitionName, std::size_t>& i
 
 // Returns nullptr if the running move can no longer complete, or is no longer wanted.
 Replica* ReplicaMoves::moving() const {
-    Replica* const replica = is_stopped_ ? nullptr : replicas_.find(running_->id);
+    Replica* const replica = is_stopped_ ? nullptr : replicas_.find(running_->folder.id);
     if (replica == nullptr || replica->has_failed()) return nullptr;
     const Replica::Place& place = replica->place();
-    const bool is_wanted = place.future == running_->directory && place.wanted == place.future;
+    const bool is_wanted =
+        place.future == running_->folder.directory && place.wanted == place.future;
     return is_wanted && !replicas_.has_failed(place.wanted) ? replica : nullptr;
 }
 
 void ReplicaMoves::begin_next() {
     while (!waiting_.empty() && !is_stopped_) {
-        Replica* const replica = replicas_.find(waiting_.extract(waiting_.begin()).value());
-        if (replica == nullptr || replica->place().wanted == replica->place().directory) continue;
-        running_ = {replica->id(), replica->name(), replica->place().wanted};
+        Move move = std::move(waiting_.extract(waiting_.begin()).mapped());
+        Replica* const replica = replicas_.find(move.folder.id);
+        if (replica == nullptr || replica->place().wanted == replica->place().directory) {
+            drop(move);
+            continue;
+        }
+        // The target has failed while the replica was moving elsewhere, so it returns.
+        if (replica->place().wanted != move.folder.directory) {
+            enqueue(*replica);
+            continue;
+        }
+        running_ = std::move(move);
         replica->begin_move();
         return directory_.ask(&DirectorySet::begin_move,
-                              *running_,
+                              running_->folder,
                               gate_.wrap([this](const DirectoryReply& reply) {
-                                  if (!reply.outcome) return end(reply.outcome);
+                                  if (!reply.outcome) return abandon(reply.outcome.error());
                                   save_offsets(0);
                               }));
     }
@@ -75,7 +104,7 @@ void ReplicaMoves::begin_next() {
 // `NoAcknowledgedRecordIsLostByAPowerLossAtAnyBoundary` checks it.
 void ReplicaMoves::save_offsets(std::size_t kind) {
     Replica* const replica = moving();
-    if (replica == nullptr) return end(Unexpected{IoError{IoCode::closed, {}, 0, {}}});
+    if (replica == nullptr) return abandon({IoCode::closed, {}, 0, {}});
     if (kind == storage::checkpoint_kind_count) return copy(*replica);
     maintenance_.save(*replica,
                       static_cast<storage::CheckpointKind>(kind),
@@ -83,12 +112,11 @@ void ReplicaMoves::save_offsets(std::size_t kind) {
 }
 
 void ReplicaMoves::copy(Replica& replica) {
-    const Uuid unique = runtime_.random.draw_uuid("replica.move", replica.name().topic);
+    const auto& [folder, unique] = *running_;
     const std::string& from = directory_.paths()[replica.place().directory];
-    const std::string& to = directory_.paths()[*running_->directory];
     const storage::MovePlan plan{
-        .future = to + "/" + storage::future_directory_name(replica.name(), unique),
-        .target = directory_.path_of(*running_->directory, replica.name()),
+        .future = folder.copy,
+        .target = directory_.path_of(*folder.directory, replica.name()),
         .deleted = from + "/" + storage::deleted_directory_name(replica.name(), unique),
         .topic_id = replica.id().topic,
         .throttle = [this](std::size_t bytes) {
@@ -99,17 +127,25 @@ void ReplicaMoves::copy(Replica& replica) {
     replica.move(plan, gate_.wrap([this, plan, &replica](const Expected<void, IoError>& outcome) {
         MoveEnd how{.has_moved = replica.log().directory() == plan.target,
                     .is_offline = replica.has_failed()};
-        // After a failed rename, the next start decides which folder is kept.
-        // After a stop, the copy tells it which move to resume.
-        const bool is_interrupted = is_stopped_ && !how.has_moved;
+        // After a failed rename, the next start decides which folder is kept. For a stop, see
+        // abandon().
+        const bool is_interrupted =
+            is_stopped_ && !how.has_moved && !waiting_.contains(replica.id());
         if (!replica.log().failure() && !is_interrupted)
             how.leftover = how.has_moved ? plan.deleted : plan.future;
         end(outcome, std::move(how));
     }));
 }
 
+// Ends a move whose log has not begun to copy itself. After a stop, the copy tells the next start
+// which move to resume, unless a later request has replaced it.
+void ReplicaMoves::abandon(const IoError& error) {
+    const bool is_interrupted = is_stopped_ && !waiting_.contains(running_->folder.id);
+    end(Unexpected{error}, {.leftover = is_interrupted ? "" : running_->folder.copy});
+}
+
 void ReplicaMoves::end(const Expected<void, IoError>& outcome, MoveEnd how) {
-    const ReplicaFolder folder = *std::exchange(running_, std::nullopt);
+    const ReplicaFolder folder = std::exchange(running_, std::nullopt)->folder;
     const std::string what = fmt::format("{} to {}",
                                          storage::partition_directory_name(folder.name),
                                          directory_.paths()[*folder.directory]);

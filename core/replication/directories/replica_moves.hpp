@@ -3,12 +3,15 @@
 // ReplicaMoves moves the replicas of a reactor to other log directories, one at a time. A move
 // reserves the name in the new directory, adds the replica to the checkpoints there, and lets its
 // log copy itself. The replica keeps its role, so neither clients nor the ISR are affected.
+//
+// A move gets the folder of its copy at once, also if it has to wait. A start resumes the moves
+// whose folders it finds.
 
 #include "core/replication/fetch/throttle.hpp"
 #include "core/replication/maintenance/log_maintenance.hpp"
 
+#include <map>
 #include <optional>
-#include <set>
 
 namespace glasslog::replication {
 
@@ -35,18 +38,26 @@ public:
     void stop() { is_stopped_ = true; }
 
 private:
+    struct Move {
+        ReplicaFolder folder;
+        Uuid unique;  // for the names of the copy, and of the original once it is replaced
+    };
+
+    void enqueue(const Replica& replica);
+    void drop(const Move& move);
     Replica* moving() const;
     void begin_next();
     void save_offsets(std::size_t kind);
     void copy(Replica& replica);
-    void end(const Expected<void, IoError>& outcome, MoveEnd how = {});
+    void abandon(const IoError& error);
+    void end(const Expected<void, IoError>& outcome, MoveEnd how);
 
     const runtime::Runtime& runtime_;
     DirectoryClient& directory_;
     ReplicaSet& replicas_;
     LogMaintenance& maintenance_;
-    std::set<PartitionId> waiting_;
-    std::optional<ReplicaFolder> running_;
+    std::map<PartitionId, Move> waiting_;
+    std::optional<Move> running_;
     Throttle throttle_;
     bool is_stopped_ = false;
     runtime::Gate gate_;

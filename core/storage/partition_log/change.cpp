@@ -166,8 +166,6 @@ void PartitionLog::State::when_settled(Action action) {
 
 void PartitionLog::State::check_settled() {
     if (on_settled_.empty() || cleaner_.is_busy()) return;
-    // A cancelled move ends before the log is closed.
-    if (is_closed_ && mover_ && mover_->is_cancelled()) return;
     const bool is_busy =
         writes_in_flight_ > 0 || flusher_.is_busy() || epoch_writes_ > 0 || seal_.is_busy();
     if (is_busy && !failure_) return;

@@ -26,14 +26,9 @@ constexpr std::uint64_t short_pass_bytes_max = 4 << 20;
 // of it free, or this much.
 constexpr std::uint64_t spare_bytes_max = 1 << 30;
 
-// These files are replaced as a whole, so a copy of the same size can have another content.
-bool is_replaced_file(std::string_view name) {
-    return name == epoch_file_name || name == seal_file_name;
-}
-
 // The original folder is deleted, and bytes that were set aside may be the last copy of records.
 bool is_moved_file(std::string_view name) {
-    return parse_segment_file_name(name) || is_replaced_file(name) || name.ends_with(aside_suffix);
+    return parse_segment_file_name(name) || name.ends_with(aside_suffix);
 }
 
 }  // namespace
@@ -43,19 +38,11 @@ PartitionLog::Mover::Mover(State& log, MovePlan plan, runtime::IoDone<void> done
       plan_(std::move(plan)),
       done_(std::move(done)),
       runner_(log.runtime_.executor, log.runtime_.disk) {
-    run(run_in_order({MakeDirectory{plan_.future}, SyncDirectory{parent_of(plan_.future)}}),
-        [this] {
-            has_folder_ = true;
-            is_cancelled_ ? cancel() : begin_pass();
-        });
+    begin_pass();
 }
 
-// The owner removes the folder of the copy when the move has ended. If the disk were still creating
-// it, the removal could come first, and the folder would stay until the next start.
 void PartitionLog::Mover::cancel() {
     if (is_last_pass_) return;
-    is_cancelled_ = true;
-    if (!has_folder_) return;
     // A repair cancels the move, and the operator must learn why the replica stays.
     if (log_.damage_) return finish(Unexpected{State::error_of(*log_.damage_)});
     finish(Unexpected{IoError{IoCode::closed, plan_.future, 0, "cancelled"}});
@@ -118,8 +105,7 @@ void PartitionLog::Mover::compare(const Entries& copies, bool are_outdated) {
     moved_bytes_ = 0;
     for (const runtime::DirectoryEntry& copy : copies) {
         const auto file = to_copy_.find(copy.name);
-        const bool is_valid =
-            !are_outdated && file != to_copy_.end() && !is_replaced_file(copy.name);
+        const bool is_valid = !are_outdated && file != to_copy_.end();
         const bool is_log = copy.name.ends_with(".log");
         if (is_valid && copy.size == file->second.end) {
             to_copy_.erase(file);
@@ -241,7 +227,7 @@ Step PartitionLog::Mover::copy_step(Completion completion) {
 
 // Reads end first, because they can wait for the operations that the last pass delays.
 void PartitionLog::Mover::end_pass() {
-    if (is_last_pass_) return rename();
+    if (is_last_pass_) return write_from_memory();
     if (pass_bytes_ > short_pass_bytes_max || rewrite_count_ != log_.rewrite_count_)
         return begin_pass();
     log_.cleaner_.hold_reads([this] {
@@ -267,6 +253,30 @@ void PartitionLog::Mover::begin_last_pass() {
     log.exclusive_over();
 }
 
+// The seal and leader-epoch-checkpoint are read only at a start, so nothing has verified them
+// since. A copy would carry their damage to the other disk.
+void PartitionLog::Mover::write_from_memory() {
+    const std::string epochs = log::encode_epoch_checkpoint(log_.stored_epochs_);
+    epoch_file_sum_ = sum_of(as_bytes(epochs));
+    std::vector<DiskOp> operations;
+    const auto write = [&](std::string_view name, const std::string& text) {
+        const std::string path = fmt::format("{}/{}", plan_.future, name);
+        operations.emplace_back(OpenFile{copy_slot, path, runtime::OpenMode::create});
+        operations.emplace_back(AppendFile{copy_slot, Payload(Bytes::copy_of(as_bytes(text)))});
+        operations.emplace_back(SyncFile{copy_slot});
+    };
+    std::uint32_t crc = 0;
+    write(epoch_file_name, epochs);
+    write(seal_file_name, encode_seal(seal_of_copy(), crc));
+    run(run_in_order(std::move(operations)), [this] { rename(); });
+}
+
+Seal PartitionLog::Mover::seal_of_copy() const {
+    Seal seal = log_.seal_.seal();
+    seal.epoch_file = epoch_file_sum_;
+    return seal;
+}
+
 // The copy is marked as complete before the original loses its name, or a crash would leave no
 // usable folder. It gets the name only after that, or a crash would leave two folders of one
 // partition, and the broker would refuse to start. The test
@@ -287,7 +297,7 @@ void PartitionLog::Mover::rename() {
     });
 }
 
-// The files are equal, so the state in memory stays valid. Sealed segments are opened on demand.
+// The segments are equal, so the state in memory stays valid. Sealed ones are opened on demand.
 void PartitionLog::Mover::continue_in_copy() {
     const std::string& old_path = log_.active_file_->path();
     const std::string active = plan_.target + old_path.substr(old_path.rfind('/'));
@@ -301,7 +311,10 @@ void PartitionLog::Mover::continue_in_copy() {
             const auto before = std::exchange(log_.active_file_, runner_.keep(active_slot));
             for (Segment& segment : log_.segments_)
                 segment.file = segment.file == before ? log_.active_file_ : nullptr;
-            finish({});
+            // The checksums of further lines would otherwise continue those of the old file, and
+            // the next start would report damage.
+            log_.seal_.replace(seal_of_copy());
+            log_.write_seal(SealFile::Durability::synced, gate_.wrap([this] { finish({}); }));
         });
 }
 

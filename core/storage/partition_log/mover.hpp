@@ -13,6 +13,7 @@
 // The scrubber's step runs ahead of the copy. Damage ends the move, as it would have prevented it.
 
 #include "core/runtime/gate.hpp"
+#include "core/storage/integrity/seal.hpp"
 #include "core/storage/job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
 
@@ -27,11 +28,8 @@ class PartitionLog::Mover {
 public:
     Mover(State& log, MovePlan plan, runtime::IoDone<void> done);
 
-    // Destroys this object as soon as the folder of the copy exists, unless the last pass has
-    // begun.
+    // Destroys this object, unless the last pass has begun.
     void cancel();
-
-    bool is_cancelled() const { return is_cancelled_; }
 
     std::uint64_t moved_bytes() const { return moved_bytes_; }
 
@@ -58,6 +56,8 @@ private:
     Step copy_step(Completion completion);
     void end_pass();
     void begin_last_pass();
+    void write_from_memory();
+    Seal seal_of_copy() const;
     void rename();
     void continue_in_copy();
     void finish(Expected<void, IoError> outcome);
@@ -75,8 +75,7 @@ private:
     Offset unverified_{0};  // no_offset once the log is verified to its end
     std::uint64_t verified_bytes_ = 0;
     std::uint64_t read_bytes_ = 0;  // the sum over all passes
-    bool has_folder_ = false;
-    bool is_cancelled_ = false;
+    FileSum epoch_file_sum_;        // of the copy's file
     bool is_last_pass_ = false;
     bool is_renaming_ = false;
     bool is_paused_ = false;  // the job has ended in the middle of its file

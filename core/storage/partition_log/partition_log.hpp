@@ -134,7 +134,7 @@ struct RetentionResult {
 
 // The paths of a move to another log directory.
 struct MovePlan {
-    std::string future;   // the copy, while it is made
+    std::string future;   // the copy, while it is made; the folder must exist, and be empty
     std::string target;   // the log after the move
     std::string deleted;  // the original after the move
     Uuid topic_id;

@@ -559,6 +559,64 @@ TEST(ReplicaMovesTest, AMoveThatIsCancelledWhileItsFolderIsCreatedLeavesNothing)
     }
 }
 
+TEST(ReplicaMovesTest, AStartResumesTheMovesThatWereWaiting) {
+    for (const bool is_clean : {true, false}) {
+        TwoDirectories lab;
+        ASSERT_TRUE(lab.start());
+        lab.create("orders", 8);
+        lab.configure_brokers({{"replica.alter.log.dirs.io.max.bytes.per.second", "1"}});
+        for (const int index : {0, 2, 4, 6}) {
+            lab.append(lab.id("orders", index), {.count = 3});
+            ASSERT_EQ(lab.manager().move(lab.id("orders", index), 1), WireError::none);
+        }
+        ASSERT_EQ(lab.manager().move(lab.id("orders", 4), 0), WireError::none);
+        lab.pass();
+        ASSERT_THAT(lab.folders("data"), testing::SizeIs(4)) << "the throttle holds all of them";
+
+        if (is_clean) {
+            ASSERT_TRUE(lab.stop());
+        } else {
+            lab.crash(sim::all_crash_models().front());
+        }
+        ASSERT_TRUE(lab.start()) << lab.open_error;
+        lab.configure_brokers({{"replica.alter.log.dirs.io.max.bytes.per.second", "1000000"}});
+        lab.pass(Duration::seconds(600));
+
+        EXPECT_THAT(lab.folders("data"), ElementsAre("orders-4")) << "its move was cancelled";
+        EXPECT_THAT(lab.folders("data2"), testing::SizeIs(7));
+    }
+}
+
+TEST(ReplicaMovesTest, AStartDoesNotResumeAMoveThatWasCancelledJustBeforeTheStop) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders");
+    lab.append(lab.id("orders"), {.count = 3});
+    ASSERT_EQ(lab.manager().move(lab.id("orders"), 1), WireError::none);
+    ASSERT_EQ(lab.manager().move(lab.id("orders"), 0), WireError::none);
+
+    ASSERT_TRUE(lab.stop());
+    ASSERT_TRUE(lab.start());
+    lab.pass(Duration::seconds(61));
+
+    EXPECT_THAT(lab.folders("data"), ElementsAre("orders-0"));
+    EXPECT_THAT(lab.folders("data2"), IsEmpty());
+}
+
+TEST(ReplicaMovesTest, AWaitingMoveOfADeletedTopicLeavesNothing) {
+    TwoDirectories lab;
+    ASSERT_TRUE(lab.start());
+    lab.create("orders", 4);
+    lab.pass();
+    for (const int index : {0, 2})
+        ASSERT_EQ(lab.manager().move(lab.id("orders", index), 1), WireError::none);
+
+    lab.remove("orders");
+    lab.pass(Duration::seconds(61));
+
+    EXPECT_THAT(lab.folders("data2"), IsEmpty());
+}
+
 TEST(ReplicaMovesTest, DoesNotBeginToFillADisk) {
     TwoDirectories lab;
     ASSERT_TRUE(lab.start());

@@ -426,23 +426,58 @@ TEST(PartitionLogTest, AnEpochWithoutRecordsAddsNoWorkToTheNextStart) {
     EXPECT_EQ(work_of_start(true), work_of_start(false));
 }
 
+// Returns the new folder of the log.
+std::string must_move(StorageLab& lab) {
+    const MovePlan plan{.future = "other/orders-0.1-future",
+                        .target = "other/orders-0",
+                        .deleted = "data/orders-0.1-delete",
+                        .topic_id = Uuid::version_4(1, 2)};
+    EXPECT_TRUE(lab.lab().image().make_directory(plan.future));
+    EXPECT_TRUE(
+        lab.await<void>([&](auto done) { lab.log().move(plan, std::move(done)); })->has_value());
+    return plan.target;
+}
+
 TEST(PartitionLogTest, AMoveTakesAlongWhatWasSetAside) {
     const std::string aside = "/00000000000000000000.log.1767225600000.aside";
     StorageLab lab;
     lab.must_open();
     ASSERT_TRUE(lab.append({}));
     lab.put_file(log_folder + aside, as_bytes("the last copy"));
-    ASSERT_TRUE(lab.lab().image().make_directory("other"));
-    const MovePlan plan{.future = "other/orders-0.1-future",
-                        .target = "other/orders-0",
-                        .deleted = "data/orders-0.1-delete",
-                        .topic_id = Uuid::version_4(1, 2)};
 
-    ASSERT_TRUE(
-        lab.await<void>([&](auto done) { lab.log().move(plan, std::move(done)); })->has_value());
+    const std::string folder = must_move(lab);
 
-    EXPECT_EQ(as_text(lab.lab().image().contents(plan.target + aside).value_or(Bytes()).view()),
+    EXPECT_EQ(as_text(lab.lab().image().contents(folder + aside).value_or(Bytes()).view()),
               "the last copy");
+}
+
+TEST(PartitionLogTest, AMoveLeavesTheDamageOfTheSealAndTheEpochsBehind) {
+    StorageLab lab;
+    lab.must_open();
+    ASSERT_TRUE(lab.append({.base = 0, .count = 1, .epoch = 3}));
+    ASSERT_TRUE(lab.sync());
+    for (const std::string_view name : {seal_file_name, epoch_file_name})
+        lab.put_file(fmt::format("{}/{}", log_folder, name), as_bytes("garbage"));
+
+    const std::string folder = must_move(lab);
+
+    const auto content = [&](std::string_view name) {
+        return *lab.lab().image().contents(fmt::format("{}/{}", folder, name));
+    };
+    const auto epochs = log::decode_epoch_checkpoint(content(epoch_file_name).view());
+    ASSERT_TRUE(epochs);
+    EXPECT_EQ(epochs->latest(), LeaderEpoch(3));
+    const auto written = decode_seal(content(seal_file_name).view());
+    ASSERT_TRUE(written);
+    EXPECT_EQ(written->seal.epoch_file, sum_of(content(epoch_file_name).view()));
+
+    ASSERT_TRUE(lab.append({.base = 1, .count = 1, .epoch = 4}));
+    ASSERT_TRUE(lab.sync());
+
+    const auto continued = decode_seal(content(seal_file_name).view());
+    ASSERT_TRUE(continued);
+    EXPECT_FALSE(continued->has_broken_end);
+    EXPECT_EQ(continued->seal.epochs.latest(), LeaderEpoch(4));
 }
 
 }  // namespace
