@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""CPU time of every compiled object, whatever else the machine does.
+"""CPU time and peak memory of the compiler, for every object.
 
 As a compiler launcher it runs the compiler and appends one line to LOG:
 
@@ -9,21 +9,18 @@ Afterwards it prints the sum and the slowest objects:
 
     build_cost.py report LOG [ROWS]
 
-and fails if the sum is above the budget:
+and fails if the sum of the memory is above the budget:
 
     build_cost.py check LOG
 """
 import os
-import statistics
 import subprocess
 import sys
 from pathlib import Path
 
-# Machines differ by a factor of two, so the unit is the CPU time of compiling calibration.cpp.
-# It is measured after each bundle, because the speed of a machine changes with its load.
-BUDGET_UNITS = 150  # This is 0.4 D; see tests/results/first-minutes.tsv.
-CALIBRATION = ["clang++-19", "-std=c++20", "-O0", "-g0", "-c", "-o", os.devnull,
-               Path(__file__).with_name("calibration.cpp")]
+# What counts is CPU time, but that differs by a fifth between machines, even in units of a small compilation. Clang keeps
+# all that it parses, instantiates and generates, so its peak memory grows with its time, and is the same everywhere.
+BUDGET_MEBIBYTES = 21_000  # This is about 0.4 D; see tests/results/first-minutes.tsv.
 
 
 def measure(log, command):
@@ -35,23 +32,13 @@ def measure(log, command):
     return os.waitstatus_to_exitcode(status)
 
 
-def run(log, command):
-    code = measure(log, command)
-    if code == 0 and "CMakeFiles/bundle_" in command[command.index("-o") + 1]:
-        return measure(log, CALIBRATION)
-    return code
-
-
 def read(log):
-    """(CPU seconds, MiB) by the source of each object, and the seconds of each calibration."""
-    objects, calibrations = {}, []
+    """(CPU seconds, MiB) by the source of each object."""
+    objects = {}
     for line in Path(log).read_text(encoding="utf-8").splitlines():
         seconds, mebibytes, output = line.split("\t")
-        if output == os.devnull:
-            calibrations.append(float(seconds))
-        else:
-            objects[source_of(output)] = (float(seconds), int(mebibytes))
-    return objects, calibrations
+        objects[source_of(output)] = (float(seconds), int(mebibytes))
+    return objects
 
 
 def source_of(output):
@@ -67,7 +54,7 @@ def source_of(output):
 
 
 def report(log, rows):
-    objects, _ = read(log)
+    objects = read(log)
     total = sum(seconds for seconds, _ in objects.values())
     print(f"{total / 60:.1f} CPU-minutes for {len(objects)} objects")
     print("\n  CPU s   MiB  slowest objects")
@@ -76,15 +63,10 @@ def report(log, rows):
 
 
 def check(log):
-    """Prints the cost in units; 1 if it is above the budget."""
-    objects, calibrations = read(log)
-    if not calibrations:
-        print(f"{log} has no calibration: the build had no bundles", file=sys.stderr)
-        return 1
-    unit = statistics.mean(calibrations)
-    units = sum(seconds for seconds, _ in objects.values()) / unit
-    print(f"\n{units:.0f} units of {unit:.2f} s; the budget is {BUDGET_UNITS}")
-    if units <= BUDGET_UNITS:
+    """Prints the sum of the compilers' peak memory; 1 if it is above the budget."""
+    total = sum(mebibytes for _, mebibytes in read(log).values())
+    print(f"\n{total:,} MiB for all objects; the budget is {BUDGET_MEBIBYTES:,}")
+    if total <= BUDGET_MEBIBYTES:
         return 0
     print("the demo's build is above its budget: begin with the slowest objects", file=sys.stderr)
     return 1
@@ -92,7 +74,7 @@ def check(log):
 
 def main(words):
     if len(words) > 2 and words[0] == "run":
-        return run(words[1], words[2:])
+        return measure(words[1], words[2:])
     if len(words) in (2, 3) and words[0] == "report":
         report(words[1], int(words[2]) if len(words) == 3 else 20)
         return 0
