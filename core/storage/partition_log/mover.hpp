@@ -75,7 +75,7 @@ private:
     Offset unverified_{0};  // no_offset once the log is verified to its end
     std::uint64_t verified_bytes_ = 0;
     std::uint64_t read_bytes_ = 0;  // the sum over all passes
-    FileSum epoch_file_sum_;        // of the copy's file
+    FileSum epoch_file_sum_;        // write_from_memory() sets it
     bool is_last_pass_ = false;
     bool is_renaming_ = false;
     bool is_paused_ = false;  // the job has ended in the middle of its file

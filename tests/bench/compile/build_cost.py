@@ -18,8 +18,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-# What counts is CPU time, but that differs by a fifth between machines, even in units of a small compilation. Clang keeps
-# all that it parses, instantiates and generates, so its peak memory grows with its time, and is the same everywhere.
+# What counts is CPU time, but that differs by a fifth between machines, even in units of a small compilation.
+# Clang keeps all that it parses, instantiates and generates. So its peak memory grows with its time, and
+# hardly depends on the machine.
 BUDGET_MEBIBYTES = 21_000  # This is about 0.4 D; see tests/results/first-minutes.tsv.
 
 
