@@ -75,3 +75,5 @@ def test_a_failed_sync_of_an_idle_log_fails_its_directory(cluster, tmp_path, is_
 
     words = "its replicas are offline" if is_apart else "stopping the broker, because its log directory has failed"
     eventually(lambda: words in node.log(), "the lost write goes unnoticed", 120)
+    if not is_apart:
+        assert node.process.wait(60) == 1
