@@ -284,6 +284,19 @@ bool is_replaced_by_swap(const DiskImage& disk, const Wound& wound) {
            name->base <= swap.batches.back().facts.last_offset;
 }
 
+// True if the folder of the wound has been renamed to `…-stray`. A new topic may have its name.
+bool is_in_stray_folder(const DiskImage& disk, const Wound& wound) {
+    const std::string folder = storage::parent_of(wound.path);
+    const std::string root = storage::parent_of(folder);
+    const auto entries = disk.list(root);
+    if (!entries || disk.is_open(wound)) return false;
+    return std::ranges::any_of(*entries, [&](const runtime::DirectoryEntry& entry) {
+        const auto stray = storage::parse_partition_directory_name(entry.name);
+        return stray && stray->kind == storage::DirectoryKind::stray &&
+               folder == root + "/" + storage::partition_directory_name(stray->name);
+    });
+}
+
 }  // namespace
 
 // `fault` completes a sentence about the file, and is null if the property holds.
@@ -301,6 +314,7 @@ void DamageChecks::note(const Property& property,
 void DamageChecks::see(NodeId node, const trace::AnyKind& kind) {
     namespace kinds = trace::kinds;
     if (cluster_.ensemble().has_server(node)) see_ensemble_log(node, kind);
+    see_strays(node);
     kind.match(
         [&](const kinds::DiskState&) { see_wounds(node); },
         [&](const kinds::NodeStarted&) { see_start(node); },
@@ -334,6 +348,22 @@ void DamageChecks::see_ensemble_log(NodeId node, const trace::AnyKind& kind) {
         Case& known = cases_[node][wound.fault];
         if (known.is_opening && shortens_quorum_log(world_.disk(node), wound))
             known.forgiven_effects = UINT64_MAX;
+    }
+}
+
+// A start lists the folder of a topic that was deleted meanwhile, but leaves it to the operator
+// unopened, as Kafka does. No event of its own announces that.
+void DamageChecks::see_strays(NodeId node) {
+    const auto cases = cases_.find(node);
+    if (cases == cases_.end()) return;
+    const DiskImage& disk = world_.disk(node);
+    for (const Wound& wound : disk.wounds()) {
+        const auto entry = cases->second.find(wound.fault);
+        if (entry == cases->second.end()) continue;
+        Case& known = entry->second;
+        if (!known.is_only_listed || !is_in_stray_folder(disk, wound)) continue;
+        known.is_only_listed = false;
+        known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
     }
 }
 

@@ -48,6 +48,7 @@ private:
     };
 
     void see_ensemble_log(NodeId node, const trace::AnyKind& kind);
+    void see_strays(NodeId node);
     void see_wounds(NodeId node);
     void see_start(NodeId node);
     void see_found(NodeId node, const trace::kinds::DamageFound& found);

@@ -3,6 +3,7 @@
 #include "core/broker/reactor.hpp"
 #include "core/client/client_error.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/storage/names.hpp"
 #include "core/trace/kinds/security.hpp"
 #include "sim/checkers/history_check.hpp"
 #include "sim/checkers/history_reader.hpp"
@@ -573,6 +574,39 @@ TEST(LimitsOfExcusesTest, AServerOfTheEnsembleMayLoseOnlyUnsyncedRecordsInSilenc
 
     EXPECT_TRUE(objects(true));
     EXPECT_FALSE(objects(false));
+}
+
+// The checker sees no report of damage, as if the broker had opened its log in silence.
+TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseTheLogThatHasItsName) {
+    BareCluster bare(
+        "cluster brokers b1 controllers c1 log.flush.interval.messages=1\ntopic t\n"
+        "load p produce t rate 20/s count 10\nend at 9s\n");
+    const PromiseModel model(bare.cluster, bare.history, false);
+    bool has_objected = false;
+    DamageChecks checks(bare.cluster, model, Reporter([&](const Property& one, const Evidence&) {
+                            has_objected |= &one == &property::damage_reported;
+                        }));
+    bare.world.observe([&](const trace::Event& event) {
+        const auto pass = [&](const auto& kind) {
+            if (kind) checks.see(event.node, *kind);
+        };
+        pass(trace::decode<kinds::NodeStarted>(event));
+        pass(trace::decode<kinds::DiskSynced>(event));
+        pass(trace::decode<kinds::RecoveryStarted>(event));
+    });
+    bare.cluster.begin();
+    bare.world.run_for(Duration::seconds(4));
+    const NodeId broker = *bare.world.find_node("b1");
+    bare.world.crash(broker);
+    const std::string stray = storage::stray_directory_name({"t", PartitionIndex(0)}, Uuid());
+    bare.world.disk(broker).put("data/" + stray + "/partition.metadata", Bytes());
+    bare.world.inject(ShortenFile{broker, "data/t-0/00000000000000000000.log", 100});
+
+    bare.world.restart(broker);
+    bare.world.run_for(Duration::seconds(4));
+    checks.conclude();
+
+    EXPECT_TRUE(has_objected);
 }
 
 class MajoritiesTest : public testing::Test {
