@@ -284,17 +284,22 @@ bool is_replaced_by_swap(const DiskImage& disk, const Wound& wound) {
            name->base <= swap.batches.back().facts.last_offset;
 }
 
-// True if the folder of the wound has been renamed to `…-stray`. A new topic may have its name.
+// True if the wound has gone into a folder `…-stray`. A new topic may have the name of that folder,
+// and an older stray may lie beside it.
 bool is_in_stray_folder(const DiskImage& disk, const Wound& wound) {
+    if (wound.is_overwritten || disk.is_open(wound)) return false;
     const std::string folder = storage::parent_of(wound.path);
     const std::string root = storage::parent_of(folder);
     const auto entries = disk.list(root);
-    if (!entries || disk.is_open(wound)) return false;
-    return std::ranges::any_of(*entries, [&](const runtime::DirectoryEntry& entry) {
-        const auto stray = storage::parse_partition_directory_name(entry.name);
-        return stray && stray->kind == storage::DirectoryKind::stray &&
-               folder == root + "/" + storage::partition_directory_name(stray->name);
-    });
+    return entries && std::ranges::any_of(*entries, [&](const runtime::DirectoryEntry& entry) {
+               const auto stray = storage::parse_partition_directory_name(entry.name);
+               if (!stray || stray->kind != storage::DirectoryKind::stray ||
+                   folder != root + "/" + storage::partition_directory_name(stray->name))
+                   return false;
+               const auto file =
+                   disk.find(root + "/" + entry.name + wound.path.substr(folder.size()));
+               return wound.sort == Wound::Sort::missing ? !file : file == wound.file;
+           });
 }
 
 }  // namespace
@@ -352,7 +357,7 @@ void DamageChecks::see_ensemble_log(NodeId node, const trace::AnyKind& kind) {
 }
 
 // A start lists the folder of a topic that was deleted meanwhile, but leaves it to the operator
-// unopened, as Kafka does. No event of its own announces that.
+// unopened, as Kafka does. It has read only the topic id. No event of its own announces that.
 void DamageChecks::see_strays(NodeId node) {
     const auto cases = cases_.find(node);
     if (cases == cases_.end()) return;
@@ -361,7 +366,9 @@ void DamageChecks::see_strays(NodeId node) {
         const auto entry = cases->second.find(wound.fault);
         if (entry == cases->second.end()) continue;
         Case& known = entry->second;
-        if (!known.is_only_listed || !is_in_stray_folder(disk, wound)) continue;
+        if (!known.is_only_listed || wound.path.ends_with(storage::partition_metadata_name) ||
+            !is_in_stray_folder(disk, wound))
+            continue;
         known.is_only_listed = false;
         known.forgiven_effects = std::max(known.forgiven_effects, effects_of(node, wound));
     }
