@@ -477,9 +477,11 @@ private:
     void open_logs() {
         if (is_stopping_) return;
         start_watch_.enter(StartStep::logs);
-        if (rules_.storage.integrity != storage::IntegrityRule::checks)
-            return open_logs_in(opened_);
-        replication::LostFolders lost = replication::find_lost_folders(opened_,
+        const auto found = without_cordoned_moves(opened_,
+                                                  cordoned_directories(config_, *image()),
+                                                  runtimes_.front().trace);
+        if (rules_.storage.integrity != storage::IntegrityRule::checks) return open_logs_in(found);
+        replication::LostFolders lost = replication::find_lost_folders(found,
                                                                        directories_,
                                                                        *image(),
                                                                        config_.node_id,

@@ -3,6 +3,7 @@
 #include "core/broker/config/node_options.hpp"
 #include "core/config/settings/replication.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/trace/log.hpp"
 
 #include <algorithm>
 
@@ -33,6 +34,24 @@ std::optional<std::string> cordon_complaint(const Config& config, std::string_vi
                 path);
     }
     return std::nullopt;
+}
+
+std::shared_ptr<const storage::OpenedDirectory> without_cordoned_moves(
+    std::shared_ptr<const storage::OpenedDirectory> opened,
+    const std::set<std::size_t>& cordoned,
+    runtime::Trace& trace) {
+    if (cordoned.empty() || opened->interrupted_moves.empty()) return opened;
+    auto rest = std::make_shared<storage::OpenedDirectory>(*opened);
+    for (const auto& [name, target] : opened->interrupted_moves) {
+        if (!cordoned.contains(target)) continue;
+        rest->interrupted_moves.erase(name);
+        trace::log(trace,
+                   trace::LogLevel::warning,
+                   "broker",
+                   fmt::format("the move of {} is not resumed, because its target is cordoned",
+                               storage::partition_directory_name(name)));
+    }
+    return rest;
 }
 
 }  // namespace glasslog::broker

@@ -202,6 +202,19 @@ def slow_move(cluster, tmp_path):
     return nodes, plan, second
 
 
+def test_a_start_does_not_resume_a_move_into_a_cordoned_directory(slow_move):
+    nodes, plan, second = slow_move
+    run(nodes, f"reassign --plan {plan}")
+    eventually(lambda: list(second.glob("orders-0.*-future/*.log")), "the move does not begin")
+    run(nodes, f"config set --broker 2 cordoned.log.dirs={second}")
+
+    nodes.node(2).stop().start()
+
+    assert json.loads(run(nodes, "reassign --status --json").stdout) == []
+    nodes.node(2).logged("the move of orders-0 is not resumed")
+    assert run(nodes, "consume orders --from-beginning --exit-at-end").stdout.count("\n") == 30_000
+
+
 def wait_for_output(process, words):
     assert any(words in line for line in process.stdout), f"the command has ended without '{words}'"
 
