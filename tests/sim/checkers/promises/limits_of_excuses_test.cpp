@@ -609,6 +609,18 @@ TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseTheLogThatHasItsName) {
     EXPECT_TRUE(has_objected);
 }
 
+// The topic id decides whether the folder becomes a stray, so the start does read that file.
+TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseSilenceAboutItsTopicId) {
+    const RunReport report = test::run(
+        "cluster brokers b1 b2 b3 controllers c1\nmistake trusts-disk\n"
+        "topic orders replicas 3 flush.messages=1\nload p produce orders rate 10/s count 15\n"
+        "at 2s stop b1\nat 2500ms recreate orders\n"
+        "at 3s bit-rot b1 data/orders-0/partition.metadata byte 26 bit 1\n"
+        "at 4s restart b1\nend at 7s\n");
+
+    EXPECT_THAT(report_text(report), HasSubstr("damage-reported violated"));
+}
+
 class MajoritiesTest : public testing::Test {
 protected:
     MajoritiesTest() { memory_.see_rollback(NodeId(3)); }
