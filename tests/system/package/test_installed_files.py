@@ -115,9 +115,10 @@ def test_the_page_leads_to_a_secure_node_whose_certificate_is_renewed(terminal, 
     shell.wait_for("the steps have ended")
     assert "the first order" in (root / "steps.log").read_text().splitlines()
 
-    # The user may do only what the page has allowed.
+    # The user may do only what the page has allowed. Without a record to read, it might not even try.
     refusal = terminal.of(root / "usr/bin/glasslog")(
-        f"consume orders --exit-at-end -b localhost:{ports[9094]} --command-config shop.properties",
+        f"consume orders --from-beginning --exit-at-end -b localhost:{ports[9094]} "
+        "--command-config shop.properties",
         code=1)
     assert "authoriz" in refusal.lower()
 
