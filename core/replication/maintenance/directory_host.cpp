@@ -21,6 +21,8 @@ DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
                              const storage::OpenedDirectory& opened,
                              Unlist unlist_everywhere)
     : directory_(directory), unlist_everywhere_(std::move(unlist_everywhere)) {
+    const storage::OffsetCheckpoint& listed =
+        opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
     for (const storage::FoundPartition& found : opened.partitions) {
         Folder& folder = folders_[found.name];
         folder.topic_id = found.topic_id;
@@ -28,10 +30,15 @@ DirectoryHost::DirectoryHost(storage::LogDirectory& directory,
         // Until its reactor reports, a partition keeps the offsets of the files. Otherwise the
         // first checkpoint of another reactor would drop its log start, and after a crash its
         // deleted records would come back.
-        of(storage::CheckpointKind::recovery_point)[at_start][found.name] = found.recovery_point;
         of(storage::CheckpointKind::log_start)[at_start][found.name] = found.log_start;
         if (found.clean_end > Offset(0))
             of(storage::CheckpointKind::clean_end)[at_start][found.name] = found.clean_end;
+        // If a folder whose creation was interrupted got a recovery point now, the next start would
+        // take it for one that has lost its files, and a sole replica would serve nothing. The
+        // scenario `unfinished-folder-and-a-second-crash` checks it.
+        if (folder.is_complete || listed.contains(found.name))
+            of(storage::CheckpointKind::recovery_point)[at_start][found.name] =
+                found.recovery_point;
         if (!found.high_watermark) continue;
         of(storage::CheckpointKind::high_watermark)[at_start][found.name] = *found.high_watermark;
     }

@@ -6,7 +6,7 @@ glasslog_test(replica_manager_test LABEL fast
     SOURCES replica_lab.cpp replica_manager_test.cpp replica_test.cpp maintenance/retention_clock_test.cpp
         maintenance/log_cleaner_test.cpp shard_log_test.cpp fetch/throttle_test.cpp fetch/fetched_batches_test.cpp
         turns_test.cpp replica_restart_test.cpp
-        directories/directory_set_test.cpp
+        directories/directory_set_test.cpp maintenance/directory_host_test.cpp
     DEPENDS core_replication sim_world)
 glasslog_test(partition_cost_test LABEL fast
     SOURCES partition_cost_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/allocations.cpp
