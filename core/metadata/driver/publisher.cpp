@@ -4,6 +4,7 @@
 #include "core/trace/kinds/metadata.hpp"
 
 #include <utility>
+#include <vector>
 
 namespace glasslog::metadata {
 
@@ -15,6 +16,8 @@ const Duration mailbox_retry = Duration::milliseconds(1);
 
 // Emits an event for each difference between two committed images.
 void trace_change(runtime::Trace& trace, const Image& before, const Image& after) {
+    // TopicDeleted has only a name, so it must come before the creation of a topic with that name.
+    std::vector<kinds::TopicCreated> created;
     PersistentMap<Uuid, TopicPtr>::for_each_change(
         before.topics_by_id,
         after.topics_by_id,
@@ -23,9 +26,11 @@ void trace_change(runtime::Trace& trace, const Image& before, const Image& after
                 trace::emit(trace, kinds::TopicDeleted{(*old_topic)->name});
             } else if (old_topic == nullptr) {
                 const auto count = static_cast<std::int32_t>((*new_topic)->partitions.size());
-                trace::emit(trace, kinds::TopicCreated{(*new_topic)->name, id.text(), count});
+                created.push_back({(*new_topic)->name, id.text(), count});
             }
         });
+    for (const kinds::TopicCreated& topic : created)
+        trace::emit(trace, topic);
     PersistentMap<NodeId, BrokerPtr>::for_each_change(
         before.brokers,
         after.brokers,

@@ -3,9 +3,11 @@
 
 #include "core/metadata/controller/invariants.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
+#include "core/metadata/driver/publisher.hpp"
 #include "core/metadata/image/log_entries.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 #include "core/raft/snapshot_file.hpp"
+#include "core/trace/kinds/metadata.hpp"
 #include "tests/core/metadata/service_lab.hpp"
 
 #include <gmock/gmock.h>
@@ -286,6 +288,32 @@ TEST(ServiceTest, PublishesTheImageBeforeTheReply) {
     lab.lab().run(Duration::seconds(1));  // its session lasts longer
     ASSERT_EQ(offsets.size(), 2U) << "the present image, and the one with the topic";
     EXPECT_LT(offsets[0], offsets[1]);
+}
+
+TEST(PublisherTest, TracesTheDeletionOfATopicBeforeTheCreationOfItsSuccessor) {
+    const auto image_with = [](Uuid id) {
+        Image image;
+        image.topics_by_id =
+            image.topics_by_id.with(id, std::make_shared<Topic>(Topic{"orders", id, {}}));
+        return image;
+    };
+    // The changes of an image come in the order of the topic ids.
+    for (const auto& [former, next] :
+         {std::pair(Uuid{1, 5}, Uuid{2, 5}), {Uuid{2, 5}, Uuid{1, 5}}}) {
+        sim::CrashTestNode node;
+        bool exists = false;
+        node.world().observe([&](const trace::Event& event) {
+            if (trace::decode<trace::kinds::TopicCreated>(event)) exists = true;
+            if (trace::decode<trace::kinds::TopicDeleted>(event)) exists = false;
+        });
+        const runtime::Runtime runtime = node.runtime();
+        Publisher publisher(runtime);
+
+        publisher.publish(image_with(former), false);
+        publisher.publish(image_with(next), false);
+
+        EXPECT_TRUE(exists);
+    }
 }
 
 TEST(ServiceTest, CallsTheObserverAfterEveryStep) {
