@@ -35,15 +35,25 @@ bool has_bytes_after(std::span<const FileSegment> segments, Offset end) {
 }
 
 // Lost batches can be committed again from a compacted copy. The model then lacks records that
-// other replicas still have, so only the headers of these batches can be compared.
+// other replicas still have, so only the headers of these batches can be compared. It lacks a whole
+// batch if that copy had none of its records left.
 ReplicaFiles without_lost_records(ReplicaFiles files, const PartitionFate& fate) {
+    const auto was_lost = [&](const FileBatch& batch) {
+        const Offset base = batch.facts.base_offset;
+        return std::ranges::any_of(fate.losses, [&](const Loss& loss) {
+            return loss.from <= base && base < std::min(loss.to, fate.compacted_end) &&
+                   batch.facts.leader_epoch < loss.epoch;
+        });
+    };
+    const auto is_unknown = [&](const FileBatch& batch) {
+        const auto rest = files.log.from(batch.facts.base_offset);
+        return was_lost(batch) && !rest.empty() &&
+               rest.front().facts.base_offset > batch.facts.last_offset;
+    };
     for (FileSegment& segment : files.segments) {
+        std::erase_if(segment.batches, is_unknown);
         for (FileBatch& batch : segment.batches) {
-            const auto has_taken = [&, base = batch.facts.base_offset](const Loss& loss) {
-                return loss.from <= base && base < std::min(loss.to, fate.compacted_end) &&
-                       batch.facts.leader_epoch < loss.epoch;
-            };
-            if (std::ranges::any_of(fate.losses, has_taken)) batch.records.clear();
+            if (was_lost(batch)) batch.records.clear();
         }
     }
     return files;
@@ -91,12 +101,18 @@ std::string StorageChecks::folder(Found found) const {
 
 void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
     const auto find = [&](const auto& e) { return model_.find(node, e.topic, e.partition); };
+    // A clean start has the marker with and without wounds: WithoutWounds puts back a lost one,
+    // even at the starts after later crashes.
+    const auto has_marker = [&] {
+        return world_.disk(node).find("data/.kafka_cleanshutdown").has_value();
+    };
+    const bool had_marker = kind.is<kinds::NodeStarted>() && has_marker();
     std::optional<WithoutWounds> sound;
     if (kind.is<kinds::NodeStarted>() || kind.is<kinds::LogOpened>() ||
         kind.is<kinds::SegmentsCompacted>())
         sound.emplace(world_.disk(node));
     kind.match([&](const kinds::LogSynced& e) { see_synced(find(e)); },
-               [&](const kinds::NodeStarted&) { see_start(node); },
+               [&](const kinds::NodeStarted&) { see_start(node, had_marker && has_marker()); },
                [&](const kinds::LogOpened& e) { see_opened(find(e)); },
                [&](const kinds::SegmentsCompacted& e) { see_swap(find(e), e); },
                [&](const kinds::DiskFailed& e) {
@@ -105,11 +121,10 @@ void StorageChecks::see(NodeId node, const trace::AnyKind& kind) {
 }
 
 // Checks the files as the last process has left them, unless they come from another disk.
-void StorageChecks::see_start(NodeId node) {
+void StorageChecks::see_start(NodeId node, bool is_clean) {
     if (cluster_.config_of(node) == nullptr) return;
     const DiskImage& disk = world_.disk(node);
     bool has_run = false;
-    const bool is_clean = disk.find("data/.kafka_cleanshutdown").has_value();
     for (const auto& [name, partition] : model_.partitions()) {
         const auto own = partition.replicas.find(node);
         if (own == partition.replicas.end() || own->second.generation == 0) continue;

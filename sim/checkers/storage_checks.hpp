@@ -39,7 +39,7 @@ public:
 private:
     using Found = PromiseModel::Found;
 
-    void see_start(NodeId node);
+    void see_start(NodeId node, bool is_clean);
     void see_opened(Found found);
     void see_synced(Found found);
     void see_swap(Found found, const trace::kinds::SegmentsCompacted& swap);

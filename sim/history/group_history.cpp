@@ -211,8 +211,10 @@ bool GroupHistory::see_coordinator(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::OffsetCommitted& e) { see_commit(node, e); },
         [&](const kinds::OffsetPending& e) {
             GroupPartition& partition = groups_.at(e.group).partitions[partition_text(e)];
-            partition.commits.push_back(
-                {.offset = e.offset, .at = promises().now(), .pending_producer = e.producer_id});
+            partition.commits.push_back({.offset = e.offset,
+                                         .at = promises().now(),
+                                         .pending_producer = e.producer_id,
+                                         .may_be_aborted = true});
         },
         [&](const kinds::CommitRefused& e) { ++groups_.at(e.group).refused; });
 }
@@ -224,7 +226,7 @@ void GroupHistory::follow_markers(NodeId node, const trace::AnyKind& kind) {
             if (e.topic != offsets_topic) return;
             const auto found = epochs_.find({node, e.partition});
             if (found != epochs_.end() && found->second.led == found->second.seen)
-                found->second.markers[e.offset] = e.producer_id;
+                found->second.markers.insert_or_assign(e.offset, e);
         },
         [&](const kinds::HighWatermarkMoved& e) {
             if (e.topic != offsets_topic) return;
@@ -232,19 +234,21 @@ void GroupHistory::follow_markers(NodeId node, const trace::AnyKind& kind) {
             if (found == epochs_.end()) return;
             auto& markers = found->second.markers;
             while (!markers.empty() && markers.begin()->first < e.to)
-                settle(e.partition, markers.extract(markers.begin()).mapped());
+                settle(markers.extract(markers.begin()).mapped());
         });
 }
 
-void GroupHistory::settle(PartitionIndex offsets_partition, ProducerId producer) {
-    const auto settle_in = [producer](GroupPartition& partition) {
+void GroupHistory::settle(const kinds::MarkerAppended& marker) {
+    const auto settle_in = [&marker](GroupPartition& partition) {
         for (AppendedCommit& commit :
              std::span(partition.commits).subspan(partition.acknowledged)) {
-            if (commit.pending_producer == producer) commit.pending_producer.reset();
+            if (commit.pending_producer != marker.producer_id) continue;
+            commit.pending_producer.reset();
+            commit.may_be_aborted = marker.result.value() != trace::MarkerResult::commit;
         }
     };
     for (auto& [id, group] : groups_) {
-        if (group.offsets_partition.partition != offsets_partition) continue;
+        if (group.offsets_partition.partition != marker.partition) continue;
         for (auto& [name, partition] : group.partitions)
             settle_in(partition);
     }

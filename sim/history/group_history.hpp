@@ -5,6 +5,7 @@
 
 #include "core/trace/kinds.hpp"
 #include "core/trace/kinds/group.hpp"
+#include "core/trace/kinds/transaction.hpp"
 #include "sim/history/broker_facts.hpp"
 #include "sim/history/group_record.hpp"
 #include "sim/history/history.hpp"
@@ -64,11 +65,12 @@ private:
     struct Epochs {
         LeaderEpoch led = no_leader_epoch;
         LeaderEpoch seen = no_leader_epoch;
-        std::map<Offset, ProducerId> markers;  // appended as the leader, and not yet committed
+        // The markers that it has appended as the leader, and that are not yet committed.
+        std::map<Offset, trace::kinds::MarkerAppended> markers;
     };
 
     void follow_markers(NodeId node, const trace::AnyKind& kind);
-    void settle(PartitionIndex offsets_partition, ProducerId producer);
+    void settle(const trace::kinds::MarkerAppended& marker);
     bool see_cluster(NodeId node, const trace::AnyKind& kind);
     bool see_coordinator(NodeId node, const trace::AnyKind& kind);
     bool see_application(NodeId node, const trace::AnyKind& kind);

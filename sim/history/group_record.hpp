@@ -105,6 +105,7 @@ struct AppendedCommit {
     Instant at = {};
     bool is_beyond_end = false;  // an operator has set it, and the log did not reach that far
     std::optional<ProducerId> pending_producer = {};  // until its transaction's marker is committed
+    bool may_be_aborted = false;  // it belongs to a transaction that no marker has committed
 };
 
 // The commits and the processed records of one partition.

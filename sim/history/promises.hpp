@@ -95,6 +95,7 @@ struct PartitionFate {
     std::vector<LeaderTerm> terms;     // by epoch
     std::vector<OffsetFacts> offsets;  // by offset, up to the committed end
     Offset log_start{0};               // the highest of all replicas
+    Offset deposed_log_start{0};       // the highest that a loss has taken back
     Offset compacted_end{0};           // no replica has compacted from here on
 
     // A replica has compacted below `to` with records that were already lost. The older values that

@@ -1,5 +1,7 @@
 #include "sim/properties/groups.hpp"
 
+#include "core/base/internal_topics.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -48,6 +50,16 @@ bool is_first_from(Offset start, Offset first, const GroupInput& input) {
            !input.promises.first_due(input.partition, start, first, input.is_read_committed);
 }
 
+// Says why a commit may be gone. A transaction whose decision is lost times out, and its offsets
+// are aborted with it.
+std::optional<LossReason> why_commit_is_lost(const GroupRecord& group,
+                                             const AppendedCommit& commit,
+                                             const Promises& promises) {
+    const auto loss = promises.loss_since(group.offsets_partition, commit.at);
+    if (loss || !commit.may_be_aborted) return loss;
+    return promises.topic_loss_since(std::string(transaction_topic), commit.at);
+}
+
 // True if the coordinator has lost the offset at which `owner` should have started, so that it may
 // have gone to the end of the log (auto.offset.reset).
 bool has_lost_start(const GroupRecord& group,
@@ -58,9 +70,9 @@ bool has_lost_start(const GroupRecord& group,
     const Ownership& ownership = owner.owned.at(name);
     const bool keeps_position = ownership.next != no_offset && !owner.writes;
     if (!owner.has_started_at_latest || keeps_position) return false;
-    const Instant committed_at = partition.commits[ownership.first_commit].at;
     return group.position(name) < promises.log_start(partition.name) &&
-           promises.loss_since(group.offsets_partition, committed_at).has_value();
+           why_commit_is_lost(group, partition.commits[ownership.first_commit], promises)
+               .has_value();
 }
 
 // An offset beyond the end of a recreated topic is one of the former topic, and shows no progress:
@@ -186,7 +198,7 @@ std::optional<Evidence> offset_survives(const GroupRecord& group,
                             group.newest().node,
                             offset),
         .affected = {.partition = name},
-        .excuse = excuse_for(promises.loss_since(group.offsets_partition, acknowledged.at))};
+        .excuse = excuse_for(why_commit_is_lost(group, acknowledged, promises))};
 }
 
 // An offset expires when its topic has had no subscriber for the retention time (KIP-211). The
@@ -265,8 +277,11 @@ std::optional<Evidence> resume_rule(const GroupRecord& group,
         return (is_outside && fits_reset) || is_first_from(commit.offset, first.offset, input);
     };
     if (std::any_of(commits.rbegin(), commits.rend(), explains)) return std::nullopt;
-    auto loss = promises.loss_since(group.offsets_partition, commits.front().at);
-    if (!loss && fits_reset) loss = promises.damage(partition.name);
+    auto loss = why_commit_is_lost(group, commits.front(), promises);
+    // A deposed leader can have deleted more records than its successor has, and still answer.
+    const bool fits_deposed_leader = commits.front().offset < first.offset &&
+                                     first.offset <= promises.of(partition.name).deposed_log_start;
+    if (!loss && (fits_reset || fits_deposed_leader)) loss = promises.damage(partition.name);
     return Evidence{
         .text = fmt::format("{} reads {} from offset {}, but the committed offset is {}",
                             application.name,

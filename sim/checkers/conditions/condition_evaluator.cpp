@@ -151,6 +151,7 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
             partition.replicas.erase(node);
             partition.leader_epoch = no_leader_epoch;
         },
+        [&](const kinds::TopicCreated& e) { see_topic(e); },
         [&](const kinds::IsrChanged& e) { partitions_[partition_text(e)].isr = e.isr.items(); },
         [&](const kinds::QuorumRoleChanged& e) {
             QuorumMemberValues& values = members_[node];
@@ -164,6 +165,17 @@ bool ConditionEvaluator::see_server(NodeId node, const trace::AnyKind& kind) {
         [](const kinds::MetadataCommitted&) {},
         [](const kinds::NodeCrashed&) {},
         [](const kinds::NodeStopped&) {});
+}
+
+// The replicas of a former topic can all become strays, which no PartitionDeleted announces. Every
+// node reports the new topic, and does so again after a restart.
+void ConditionEvaluator::see_topic(const kinds::TopicCreated& topic) {
+    if (!topic_ids_.insert(topic.id).second) return;
+    for (std::int32_t index = 0; index < topic.partitions; ++index) {
+        const auto former =
+            partitions_.find(TopicPartition{topic.topic, PartitionIndex(index)}.text());
+        if (former != partitions_.end()) former->second.leader_epoch = no_leader_epoch;
+    }
 }
 
 bool ConditionEvaluator::see_transactions(NodeId node, const trace::AnyKind& kind) {

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace glasslog::sim {
@@ -146,6 +147,7 @@ public:
 
 private:
     bool see_server(NodeId node, const trace::AnyKind& kind);
+    void see_topic(const trace::kinds::TopicCreated& topic);
     bool see_transactions(NodeId node, const trace::AnyKind& kind);
     bool see_damage(const trace::AnyKind& kind);
     bool see_tiers(NodeId node, const trace::AnyKind& kind);
@@ -159,6 +161,7 @@ private:
     ShareHistory shares_;
     EnsembleHistory ensemble_;
     std::map<std::string, ReplicatedPartition> partitions_;
+    std::set<std::string> topic_ids_;  // also those of deleted topics
     std::map<NodeId, QuorumMemberValues> members_;
     std::map<std::string, std::vector<TopicPartition>> reading_;
     std::map<std::string, std::string> state_partitions_;  // by load

@@ -505,9 +505,20 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Of
 // A segment that a snapshot of the quorum has replaced is not missed, nor one of deleted records.
 void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offset start) {
     report_.compared(property::no_false_damage);
+    // An outdated seal can call an old segment active, whose indexes a crash may leave short.
+    const bool had_outdated_seal =
+        std::ranges::any_of(world_.disk(node).wounds(), [&](const Wound& wound) {
+            return partition_in_path(wound.path) == partition && wound.former_file &&
+                   wound.sort != Wound::Sort::missing &&
+                   wound.path.ends_with(storage::seal_file_name) &&
+                   cases_[node][wound.fault].is_opening;
+        });
     for (const Wound& wound : world_.disk(node).wounds()) {
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
+        if (had_outdated_seal && wound.sort == Wound::Sort::cut && wound.path.ends_with("index") &&
+            !world_.disk(node).is_open(wound))
+            known.forgiven_effects = UINT64_MAX;
         known.is_opening = known.is_only_listed = false;
         known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
         known.awaits_scrubber = is_left_to_scrubber(world_.disk(node), wound);
@@ -640,7 +651,11 @@ bool DamageChecks::is_report_due(NodeId node, const Wound& wound) const {
     };
     if (wound.path.ends_with("index") && std::ranges::any_of(disk.wounds(), covers_index))
         return false;
-    return known.kind->use != FileUse::evidence && wound.was_synced;
+    // A marker's copy that comes back can look like a removal that a crash has interrupted.
+    const bool is_returned_copy =
+        wound.former_file == InodeId(0) &&
+        wound.path.ends_with(fmt::format("{}{}", storage::clean_file_name, storage::copy_suffix));
+    return known.kind->use != FileUse::evidence && wound.was_synced && !is_returned_copy;
 }
 
 bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {

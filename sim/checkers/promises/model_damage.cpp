@@ -118,6 +118,24 @@ bool has_damaged_file(const DiskImage& disk,
     return has_open_wound(disk, [&](const std::string& path) { return path.ends_with(ending); });
 }
 
+// A start must take a deleted segment for a lost one if an outdated seal lists it, and the saved
+// log start lags. That is harmless only if another replica can answer for it.
+bool is_listed_by_outdated_seal(const DiskImage& disk,
+                                const TrackedPartition& partition,
+                                const TrackedReplica& replica,
+                                const std::string& segment) {
+    const std::string seal =
+        fmt::format("{}/{}", storage::parent_of(segment), storage::seal_file_name);
+    const auto outdates_seal = [&](const Wound& wound) {
+        return wound.path == seal && wound.former_file && wound.sort != Wound::Sort::missing &&
+               disk.is_open(wound);
+    };
+    const std::optional<Offset> base = base_of_segment(segment);
+    return base && !replica.log.is_open && partition.state.replicas.size() > 1 &&
+           std::ranges::any_of(disk.wounds(), outdates_seal) && *base < replica.log_start &&
+           *base >= saved_offset(disk, "log-start", partition.name, partition.topic_id);
+}
+
 // A power loss can leave a log that was never synced with only its topic id. If that is damaged,
 // the folder looks like one that has lost its records. A sole replica then refuses all requests;
 // see "The only replica is damaged" in docs/reference/limitations.md.
@@ -181,6 +199,7 @@ void PromiseModel::see_wounds(NodeId node) {
         check_majorities();
     }
     quorum_of(node).set_damaged(node, is_quorum_damaged);
+    quorum_of(node).set_rotten(node, is_rotten(node));
     promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
     for (auto& [name, partition] : partitions_) {
         const auto replica = partition.replicas.find(node);
@@ -212,16 +231,21 @@ void PromiseModel::see_wound(NodeId node, const Wound& wound) {
     partition->damage(replica, LossReason::bit_rot);
 }
 
-// A report counts only for a file that a fault has damaged, or for a folder with no intact file.
+// A report counts only for a file that a fault has damaged, for a folder with no intact file, or
+// for a segment that retention has deleted and an outdated seal still lists.
 void PromiseModel::see_damage(NodeId node, const std::string& path) {
     const auto name = partition_in_path(path);
     TrackedPartition* const partition = name ? partition_of(name->topic, name->partition) : nullptr;
     if (partition == nullptr || !partition->replicas.contains(node) || !is_segment_path(path))
         return;
     TrackedReplica& replica = partition->replicas.at(node);
-    if (!replica.has_lost_all_files &&
-        std::ranges::count(cluster_.world().disk(node).wounds(), path, &Wound::path) == 0)
+    const DiskImage& disk = cluster_.world().disk(node);
+    if (is_listed_by_outdated_seal(disk, *partition, replica, path)) {
+        partition->damage(replica, LossReason::bit_rot);
+    } else if (!replica.has_lost_all_files &&
+               std::ranges::count(disk.wounds(), path, &Wound::path) == 0) {
         return;
+    }
     replica.awaits_repair = true;
     if (const auto base = base_of_segment(path)) replica.unrepaired_segments.insert(*base);
     update_outage(*partition);

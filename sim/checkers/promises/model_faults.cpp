@@ -73,6 +73,9 @@ void PromiseModel::see_quorum(NodeId node, const trace::AnyKind& kind) {
     if (state != nullptr && state->role == raft::Role::leader)
         controllers_.see_leader(state->epoch, state->voters());
     check_majorities();
+    // A smaller voter set can depend on a damaged voter.
+    if (changed != nullptr && !open_wounds_.empty())
+        update_outage(*partition_of(std::string(metadata_topic), PartitionIndex(0)));
 }
 
 Majorities& PromiseModel::majorities_of(NodeId node) {

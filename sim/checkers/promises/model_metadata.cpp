@@ -2,8 +2,10 @@
 
 #include "core/config/settings/logs.hpp"
 #include "core/metadata/controller/unclean_recovery.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
+#include "core/storage/log_directories.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 
@@ -213,7 +215,14 @@ void PromiseModel::update_outage(TrackedPartition& partition) const {
         const bool is_replaced =
             replica.damage == LossReason::disk_replaced ||
             (replica.shortage && replica.shortage->reason == LossReason::disk_replaced);
-        if (state.leader == no_node && is_awaited && is_replaced && !partition.compares_logs)
+        // A directory that fails at a start has no id. If it returns with an empty log, the broker
+        // cannot tell it from a new disk, whose election would empty the other replicas.
+        const bool looks_replaced =
+            state.replicas.size() > 1 &&
+            metadata::directory_of(state, replica.broker) == storage::unknown_directory &&
+            replica.log.batches.empty();
+        if (state.leader == no_node && is_awaited && (is_replaced || looks_replaced) &&
+            !partition.compares_logs)
             partition.fate.outage = LossReason::disk_replaced;
     }
 }

@@ -157,7 +157,7 @@ void note_uncommitted_markers(TrackedPartition& partition,
 // high watermark can advance in between.
 std::string served_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
     const std::string folder = own_folder_of(disk, partition);
-    if (disk.find(folder)) return folder;
+    if (disk.list(folder)) return folder;
     for (const std::string& root : log_directories_on(disk)) {
         const auto entries = disk.list(root);
         if (!entries) continue;
@@ -360,7 +360,7 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
         supersede(node);
         read_limits(*partition, replica);
     }
-    if (!open_wounds_.empty()) update_outage(*partition);
+    if (!open_wounds_.empty() || partition->state.leader == no_node) update_outage(*partition);
     note_uncommitted_markers(*partition, replica, cluster_.world());
 }
 

@@ -257,6 +257,8 @@ void TrackedPartition::give_up(TrackedReplica& replica, LossReason reason, Insta
     if (compacted_by_end_ > from) compaction_loss = reason;
     committed.cut_to(from);
     records.cut_to(from);
+    if (fate.log_start > from)
+        fate.deposed_log_start = std::max(fate.deposed_log_start, fate.log_start);
     fate.log_start = std::min(fate.log_start, from);
     if (auto& astray = fate.astray_compaction) astray->to = std::min(astray->to, from);
     for (auto& [machine, one] : replicas)
@@ -279,6 +281,7 @@ void TrackedPartition::move_log_start(TrackedReplica& replica, Offset start) {
     const Loss* const loss = pending_loss(replica);
     const Offset common = loss == nullptr ? start : std::min(start, loss->from);
     fate.log_start = std::max(fate.log_start, common);
+    if (start > common) fate.deposed_log_start = std::max(fate.deposed_log_start, start);
 }
 
 // Lost records can return with a later leader. Before it commits them again, a follower may delete

@@ -94,9 +94,14 @@ void VoterMemory::set_awaiting_repair(NodeId node, bool is_awaiting) {
     if (is_awaiting) awaiting_repair_.insert(node);
 }
 
+void VoterMemory::set_rotten(NodeId node, bool is_rotten) {
+    rotten_.erase(node);
+    if (is_rotten) rotten_.insert(node);
+}
+
 bool VoterMemory::is_blocked_by_damage() const {
     const auto is_damaged = [this](NodeId node) {
-        return damaged_.contains(node) || awaiting_repair_.contains(node);
+        return damaged_.contains(node) || awaiting_repair_.contains(node) || rotten_.contains(node);
     };
     std::set<NodeId> able;
     for (const NodeId node : voters_) {

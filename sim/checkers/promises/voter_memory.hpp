@@ -53,6 +53,9 @@ public:
     // Its process has reported a damaged segment, and has neither repaired nor removed one since.
     void set_awaiting_repair(NodeId node, bool is_awaiting);
 
+    // The node cannot start again, because a small file and its checked copy are both damaged.
+    void set_rotten(NodeId node, bool is_rotten);
+
     // True if damage leaves no majority of voters that can vote.
     bool is_blocked_by_damage() const;
 
@@ -90,6 +93,7 @@ private:
     std::set<NodeId> forgetful_;
     std::set<NodeId> damaged_;
     std::set<NodeId> awaiting_repair_;
+    std::set<NodeId> rotten_;
     std::set<NodeId> distrusted_;  // voters that may never start again
 };
 

@@ -87,6 +87,7 @@ struct Asked {
     std::uint64_t refusal_count = 0;  // a BrokerHeartbeat notes refusal_count_of() its sender
     bool expects_response = true;
     std::size_t frame_bytes = 0;
+    std::uint64_t silent_count = 0;  // requests right before it that get no response (acks=0)
 
     // Returns the API, the version and the first fields. The request must have rules.
     std::string text() const;

@@ -135,7 +135,11 @@ void ServerWatch::on_request(const ServerLine& line, const Bytes& frame) {
     conversation.charged.merge(quotas_charged_by(*asked));
     note_quota(conversation);
     // Such a request is not kept, so a response to it finds none.
-    if (!asked->expects_response) return;
+    if (!asked->expects_response) {
+        ++conversation.silent_count;
+        return;
+    }
+    asked->silent_count = std::exchange(conversation.silent_count, 0);
     asked->arrival = view_.ticks.open_request();
     asked->frame_bytes = frame.size();
     view_.open_request_bytes += frame.size();
@@ -237,6 +241,16 @@ void ServerWatch::look_at_waits() {
         is_excused || conversation.has_had_quota ? conversation.begin_wait(now)
                                                  : judge_wait(conversation);
         plan_look_at_waits();
+    }
+}
+
+// A connection's requests are handled in order, and no response shows when one with acks=0 is done.
+// As an approximation, each of them lets any one append restart the wait of the next request.
+void ServerWatch::excuse_waits_behind_append() {
+    for (auto& [id, conversation] : conversations_) {
+        if (conversation.open.empty() || conversation.open.front().silent_count == 0) continue;
+        --conversation.open.front().silent_count;
+        conversation.begin_wait(view_.world.now());
     }
 }
 
@@ -434,6 +448,7 @@ void ServerWatch::store_progress(const ReplicaMirror& mirror) {
 }
 
 void ServerWatch::on_append(const replication::Replica& replica, const Bytes& batches) {
+    excuse_waits_behind_append();
     if (find_mirror(replica) == nullptr) return;
     ReplicaMirror& mirror = view_.replicas.at(replica.id());
     const auto coordinator = view_.coordinators.find(replica.id());

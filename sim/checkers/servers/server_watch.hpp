@@ -43,6 +43,7 @@ private:
         std::string client_id;
         std::set<broker::QuotaKind> charged;  // the quotas that its requests have counted for
         bool has_had_quota = false;           // a connection can stay muted after its quota is gone
+        std::uint64_t silent_count = 0;       // becomes that of the next open request
         Instant waits_since;                  // these three are about the first open request
         std::optional<Instant> due_since;     // it has had no reason to wait from then on
         bool is_watched = false;              // a look has found it open, without an excuse
@@ -60,6 +61,7 @@ private:
     void judge_forwarded(const Exchange& envelope);
     void plan_look_at_waits();
     void look_at_waits();
+    void excuse_waits_behind_append();
     void note_quota(Conversation& conversation) const;
     Unanswered first_open(const Conversation& conversation) const;
     void judge_wait(Conversation& conversation);
