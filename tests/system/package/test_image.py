@@ -42,7 +42,8 @@ SECURE_CLIENTS = {
 }
 ON_THE_MACHINE = ("localhost", "127.0.0.1", MACHINE_ADDRESS)
 
-BROKEN = {"ruby-kafka": "its three brokers advertise localhost to each other, so they cannot reach each other"}
+# Its three brokers advertise localhost to each other, so they cannot form a cluster.
+BROKEN = "ruby-kafka"
 
 
 @pytest.fixture(scope="module")
@@ -110,9 +111,7 @@ def check_producer_and_group(project, address, settings="", topic="orders"):
     assert read.stdout == "hello\n", read.stderr
 
 
-@pytest.mark.parametrize("name", [
-    pytest.param(path.stem, marks=pytest.mark.xfail(path.stem in BROKEN, reason=BROKEN.get(path.stem, ""), strict=True))
-    for path in sorted(FACTS.glob("*.toml"))])
+@pytest.mark.parametrize("name", sorted({path.stem for path in FACTS.glob("*.toml")} - {BROKEN}))
 def test_a_public_compose_file_serves_a_producer_and_a_group(images, tmp_path, name):
     facts = tomllib.loads((FACTS / f"{name}.toml").read_text())
     project = Project(facts["services"], images, tmp_path)
@@ -135,6 +134,17 @@ def test_a_public_compose_file_serves_a_producer_and_a_group(images, tmp_path, n
         until(lambda: all(f'topic "{topic}"' in kcat(project, address, settings, "-L").stdout for topic in topics),
               lambda: f"one of {topics} is missing")
         assert all("ERROR" not in container.log() for container in project.containers.values())
+
+
+def test_a_broker_that_the_controller_cannot_reach_names_the_setting(images, tmp_path):
+    """kafka1 is left out: it advertises the port that it listens on, so it serves if it becomes the controller."""
+    services = tomllib.loads((FACTS / f"{BROKEN}.toml").read_text())["services"]
+
+    with Project(services, images, tmp_path) as project:
+        for name, port in (("kafka2", 9093), ("kafka3", 9094)):
+            log = project.containers[name].log
+            advice = f"at localhost:{port}, which listens on :9092; correct advertised.listeners"
+            until(lambda log=log, advice=advice: advice in log(), log)
 
 
 def alone(images, folder, **service):
