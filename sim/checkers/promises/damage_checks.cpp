@@ -119,6 +119,23 @@ bool may_await_flush(const DiskImage& disk, const Wound& wound, Offset recovery_
     return decoded && !decoded->seal.segments.contains(name->base);
 }
 
+// A start drops a seal that is so old that it lacks a sealed segment, and rebuilds all indexes
+// without comparing them. A seal that lists every sealed segment still shows a short index.
+bool is_short_index_under_old_seal(const DiskImage& disk, const Wound& wound) {
+    if (!wound.path.ends_with("index") || wound.sort != Wound::Sort::cut) return false;
+    const std::string folder = storage::parent_of(wound.path);
+    const auto sets_seal_back = [&](const Wound& other) {
+        return other.path == fmt::format("{}/{}", folder, storage::seal_file_name) &&
+               (other.former_file || other.sort == Wound::Sort::cut) && disk.is_open(other);
+    };
+    const auto decoded = seal_in(disk, folder);
+    if (!decoded || std::ranges::none_of(disk.wounds(), sets_seal_back)) return false;
+    const auto bases = bases_in(disk, folder, storage::SegmentFile::log);
+    return std::ranges::any_of(bases, [&](Offset base) {
+        return base != bases.back() && !decoded->seal.segments.contains(base);
+    });
+}
+
 // A directory without any seal looks as if Kafka had written it, so the copies count for nothing.
 // A log has its first seal, and with it a second topic id and the checksum of its epochs, only with
 // its first record.
@@ -144,6 +161,16 @@ bool awaits_rename(const DiskImage& disk, const std::string& path) {
     const bool is_of_pair =
         path.ends_with(storage::copy_suffix) || disk.find(path + std::string(storage::copy_suffix));
     return is_of_pair && disk.find(path + std::string(storage::temporary_suffix));
+}
+
+// The removal of a clean marker renames it first, and then removes its copy. If a crash leaves the
+// renamed file, a copy that comes back looks as if it had not been removed yet.
+bool is_copy_of_renamed_marker(const DiskImage& disk, const Wound& wound) {
+    const std::string marker =
+        fmt::format("{}/{}", storage::parent_of(wound.path), storage::clean_file_name);
+    return wound.former_file == InodeId(0) &&
+           wound.path == marker + std::string(storage::copy_suffix) &&
+           disk.find(marker + std::string(storage::temporary_suffix));
 }
 
 // A file and its copy that are both outdated can agree with each other.
@@ -405,6 +432,12 @@ void DamageChecks::see_wounds(NodeId node) {
         if (may_pass_for_torn(replica, wound) || lacks_seal_for(disk, wound.path))
             entry->second.forgiven_effects = UINT64_MAX;
     }
+    // A seal can also be set back between a start and the opening of its log.
+    for (const Wound& wound : disk.wounds()) {
+        Case& known = cases_[node][wound.fault];
+        if (known.is_opening && is_short_index_under_old_seal(disk, wound))
+            known.forgiven_effects = UINT64_MAX;
+    }
 }
 
 // A start lists an old snapshot that waits for its removal, but has no reason to read it.
@@ -423,7 +456,8 @@ void DamageChecks::see_start(NodeId node) {
         if (may_pass_for_torn(replica_of(node, wound), wound)) known.forgiven_effects = UINT64_MAX;
         if (lacks_seal_for(disk, wound.path) || awaits_rename(disk, wound.path) ||
             is_unsealed_quorum_tail(disk, wound) || is_identity_without_copy(disk, wound) ||
-            is_outdated_pair(disk, wound) || has_torn_claim(disk, replica_of(node, wound), wound))
+            is_outdated_pair(disk, wound) || has_torn_claim(disk, replica_of(node, wound), wound) ||
+            is_short_index_under_old_seal(disk, wound) || is_copy_of_renamed_marker(disk, wound))
             known.forgiven_effects = UINT64_MAX;
         const bool is_unmet = effects_of(node, wound) <= known.forgiven_effects;
         if (is_unmet && wound.sort != Wound::Sort::changed &&
@@ -505,20 +539,9 @@ void DamageChecks::see_recovery(NodeId node, const TopicPartition& partition, Of
 // A segment that a snapshot of the quorum has replaced is not missed, nor one of deleted records.
 void DamageChecks::see_opened(NodeId node, const TopicPartition& partition, Offset start) {
     report_.compared(property::no_false_damage);
-    // An outdated seal can call an old segment active, whose indexes a crash may leave short.
-    const bool had_outdated_seal =
-        std::ranges::any_of(world_.disk(node).wounds(), [&](const Wound& wound) {
-            return partition_in_path(wound.path) == partition && wound.former_file &&
-                   wound.sort != Wound::Sort::missing &&
-                   wound.path.ends_with(storage::seal_file_name) &&
-                   cases_[node][wound.fault].is_opening;
-        });
     for (const Wound& wound : world_.disk(node).wounds()) {
         if (partition_in_path(wound.path) != partition) continue;
         Case& known = cases_[node][wound.fault];
-        if (had_outdated_seal && wound.sort == Wound::Sort::cut && wound.path.ends_with("index") &&
-            !world_.disk(node).is_open(wound))
-            known.forgiven_effects = UINT64_MAX;
         known.is_opening = known.is_only_listed = false;
         known.is_unread_by_start = effects_of(node, wound) <= known.forgiven_effects;
         known.awaits_scrubber = is_left_to_scrubber(world_.disk(node), wound);
@@ -651,11 +674,7 @@ bool DamageChecks::is_report_due(NodeId node, const Wound& wound) const {
     };
     if (wound.path.ends_with("index") && std::ranges::any_of(disk.wounds(), covers_index))
         return false;
-    // A marker's copy that comes back can look like a removal that a crash has interrupted.
-    const bool is_returned_copy =
-        wound.former_file == InodeId(0) &&
-        wound.path.ends_with(fmt::format("{}{}", storage::clean_file_name, storage::copy_suffix));
-    return known.kind->use != FileUse::evidence && wound.was_synced && !is_returned_copy;
+    return known.kind->use != FileUse::evidence && wound.was_synced;
 }
 
 bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {

@@ -119,7 +119,7 @@ bool has_damaged_file(const DiskImage& disk,
 }
 
 // A start must take a deleted segment for a lost one if an outdated seal lists it, and the saved
-// log start lags. That is harmless only if another replica can answer for it.
+// log start lags. That is harmless only if another replica is known to have the committed records.
 bool is_listed_by_outdated_seal(const DiskImage& disk,
                                 const TrackedPartition& partition,
                                 const TrackedReplica& replica,
@@ -131,7 +131,8 @@ bool is_listed_by_outdated_seal(const DiskImage& disk,
                disk.is_open(wound);
     };
     const std::optional<Offset> base = base_of_segment(segment);
-    return base && !replica.log.is_open && partition.state.replicas.size() > 1 &&
+    const auto is_other = [&](NodeId broker) { return broker != replica.broker; };
+    return base && !replica.log.is_open && std::ranges::any_of(partition.guardians, is_other) &&
            std::ranges::any_of(disk.wounds(), outdates_seal) && *base < replica.log_start &&
            *base >= saved_offset(disk, "log-start", partition.name, partition.topic_id);
 }
@@ -199,7 +200,7 @@ void PromiseModel::see_wounds(NodeId node) {
         check_majorities();
     }
     quorum_of(node).set_damaged(node, is_quorum_damaged);
-    quorum_of(node).set_rotten(node, is_rotten(node));
+    quorum_of(node).set_rotten(node, !is_running && is_rotten(node));
     promises_.note_forgotten(node, quorum_of(node).forgotten_end(node));
     for (auto& [name, partition] : partitions_) {
         const auto replica = partition.replicas.find(node);

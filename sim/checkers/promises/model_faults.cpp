@@ -153,6 +153,11 @@ void PromiseModel::see_end(NodeId node, const trace::kinds::NodeCrashed* crash) 
         replica->second.log.is_open = replica->second.awaits_repair = false;
     }
     see_wounds(node);
+    // A voter whose small files are damaged goes on voting until its process ends.
+    if (is_rotten(node)) {
+        quorum_of(node).set_rotten(node, true);
+        update_outage(*partition_of(std::string(metadata_topic), PartitionIndex(0)));
+    }
     if (crash != nullptr && crash->how == trace::CrashSort::power)
         damage_all(node, LossReason::power_loss);
     if (machine.broker == node) return;

@@ -621,6 +621,116 @@ TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseSilenceAboutItsTopicId) {
     EXPECT_THAT(report_text(report), HasSubstr("damage-reported violated"));
 }
 
+// The controller is cut off from both followers, and does not notice it.
+std::string deaf_controller(const std::string& cluster,
+                            const std::string& topics,
+                            const std::string& time) {
+    return fmt::format(
+        "mistake leader-without-checkquorum\ncluster {} "
+        "broker.session.timeout.ms=3000 replica.lag.time.max.ms=2000 "
+        "replica.socket.timeout.ms=2000 metadata.max.idle.interval.ms=0\n"
+        "{}{} let OLD = controller\n"
+        " cut {{OLD}} | follower\n crash follower for 1ms\n cut {{OLD}} | follower\n",
+        cluster,
+        topics,
+        time);
+}
+
+TEST(LimitsOfExcusesTest, AVoterThatCannotStartAgainCountsWhileItRuns) {
+    std::string text =
+        deaf_controller("brokers 3 controllers 3",
+                        "topic t replicas 3 min.insync.replicas=2\nload p produce t rate 1/s\n",
+                        "when acked(p) >= 1");
+    for (const std::string voter : {"c1", "c2"}) {
+        text += "branch at 5s zero-file " + voter + " data/meta.properties\n" +
+                "branch at 5s zero-file " + voter + " data/meta.properties.checked\n";
+    }
+
+    EXPECT_THAT(report_text(test::run(text + "end at 32s\n")),
+                HasSubstr("partitions-available violated"));
+}
+
+// b1 has its replica of t-0 in the directory that fails, and that of a-0 in another.
+TEST(LimitsOfExcusesTest, AnEmptyReplicaThatReturnsExcusesOnlyItsOwnPartition) {
+    const std::string report = report_text(
+        test::run(deaf_controller("brokers b1 b2 controllers 3 release 4.0-IV3 directories 3",
+                                  "topic a replicas 2\ntopic t replicas 2\n",
+                                  "at 11s") +
+                  "branch at 3s stop b2 for 6s\nbranch at 4s crash b1 for 100ms\n"
+                  "branch at 4120ms dead-directory b1 data2 for 4s\nbranch at 7500ms bounce b1\n"
+                  "branch at 9s stop b1 for 100ms\nend at 40s\n"));
+
+    EXPECT_THAT(report, HasSubstr("a-0: the controller is linked to an eligible replica"));
+}
+
+TEST(LimitsOfExcusesTest, AMarkersCopyThatReturnsAfterAFinishedRemovalMustBeReported) {
+    const std::string text =
+        "cluster brokers b1 controllers c1\ntopic t\nload p produce t rate 10/s count 5\n"
+        "at 1s stop b1 for 200ms\n"
+        "at 2s crash b1\n outdate-file b1 data/.kafka_cleanshutdown.checked\n"
+        "at 3s restart b1\nend at 4s\n";
+
+    EXPECT_EQ(test::run(text).code, RunCode::holds);
+    EXPECT_THAT(report_text(test::run("mistake trusts-disk\n" + text)),
+                HasSubstr("cleanshutdown.checked on b1 is damaged, but that is not reported"));
+}
+
+TEST(LimitsOfExcusesTest, AShortIndexMustBeReportedIfTheOldSealListsAllSealedSegments) {
+    const auto with_seal_older_by = [](int versions) {
+        return fmt::format(
+            "cluster brokers b1 controllers c1\ntopic t segment.ms=500 index.interval.bytes=1\n"
+            "load p produce t rate 10/s count 20\nat 2500ms bounce b1\n"
+            "at 3s crash b1\n shorten-file b1 data/t-0/00000000000000000000.index to 8\n"
+            " outdate-file b1 seal(t-0) by {}\nat 4s restart b1\nend at 5s\n",
+            versions);
+    };
+
+    EXPECT_EQ(test::run(with_seal_older_by(2)).code, RunCode::holds);
+    EXPECT_EQ(test::run(with_seal_older_by(1)).code, RunCode::holds);
+    EXPECT_THAT(report_text(test::run("mistake trusts-disk\n" + with_seal_older_by(1))),
+                HasSubstr(".index on b1 is damaged, but that is not reported"));
+}
+
+// The broker loses records here; see "A seal is replaced" in docs/reference/limitations.md.
+TEST(LimitsOfExcusesTest, AnOutdatedSealDoesNotExcuseTheLastReplicaInSync) {
+    const RunReport report = test::run(
+        "cluster brokers b1 b2 controllers c1 log.retention.check.interval.ms=500 "
+        "broker.heartbeat.interval.ms=200\n"
+        "topic t replicas 2 retention.ms=400 segment.ms=300 flush.messages=1\n"
+        "load p produce t rate 5/s\nat 300ms stop b1 for 3s\n"
+        "at 1100ms power-loss b2 for 200ms\n outdate-file b2 seal(t-0) by 1\nend at 4s resume\n");
+
+    EXPECT_THAT(report_text(report), HasSubstr("synced-is-durable violated"));
+}
+
+TEST(LimitsOfExcusesTest, DeletedRecordsDoNotExcuseAStartBeforeTheCommittedOffset) {
+    const RunReport report = test::run(
+        "mistake unclean-election\ncluster brokers b1 b2 controllers c1 "
+        "broker.heartbeat.interval.ms=200 group.initial.rebalance.delay.ms=0\n"
+        "topic t replicas 2 unclean.leader.election.enable=true\n"
+        "load p produce t rate 20/s count 80\n"
+        "load m consume t group g session 6s batch 1 work 100ms later\n"
+        "at 300ms stop b2 for 2700ms\nat 2800ms delete-records t-0 before 50\n"
+        "at 2900ms stop b1 for 500ms\nat 4s restart m\nat 5500ms stop b1 for 1s\n"
+        "at 6s stop m for 1s\nat 6400ms stop b2 for 2s\nend at 8s\n");
+
+    EXPECT_THAT(report_text(report), HasSubstr("resume-rule violated"));
+}
+
+TEST(LimitsOfExcusesTest, ALostDecisionDoesNotExcuseOffsetsThatAMarkerHasCommitted) {
+    const RunReport report = test::run(
+        "mistake unclean-election\ncluster brokers b1 b2 b3 controllers c1 "
+        "offsets.topic.replication.factor=2 broker.session.timeout.ms=1000 "
+        "broker.heartbeat.interval.ms=200 group.initial.rebalance.delay.ms=0\n"
+        "topic t replicas 3\ntopic out replicas 3\ntopic __transaction_state replicas 1\n"
+        "load p produce t rate 100/s count 40\n"
+        "load m consume t group g session 6s batch 1 work 100ms writes out timeout 2s\n"
+        "at 500ms reassign __transaction_state-0 to b3\nat 1s stop b2 for 3500ms\nat 2s stop m\n"
+        "at 2500ms power-loss b3 for 100ms\nat 4400ms stop b1 for 1s\nend at 7s\n");
+
+    EXPECT_THAT(report_text(report), HasSubstr("offsets-survive-failover violated"));
+}
+
 class MajoritiesTest : public testing::Test {
 protected:
     MajoritiesTest() { memory_.see_rollback(NodeId(3)); }
