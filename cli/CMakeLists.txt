@@ -1,7 +1,7 @@
 # The program glasslog. Its libraries are listed in cmake/rows.txt.
 glasslog_row(cli)
 target_link_libraries(cli_common PUBLIC CLI11::CLI11 nlohmann_json::nlohmann_json ${RE2})
-target_compile_definitions(cli_common PUBLIC GLASSLOG_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(cli_common PUBLIC GLASSLOG_VERSION="${GLASSLOG_VERSION}")
 # These only parse options and print, and compile in half the time like this.
 glasslog_cold(cli_admin cli_sim cli_up cli_kafka cli_reference)
 set_source_files_properties(common/options.cpp PROPERTIES COMPILE_OPTIONS

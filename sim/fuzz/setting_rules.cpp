@@ -72,6 +72,7 @@ constexpr SpecialSetting special_settings[]{
     {settings::quota_window_size_seconds.key, in_range(1, 2)},
     // --- nodes
     {settings::broker_rack.key, at_start(among({"north"}))},
+    {settings::glasslog_defaults.key, {Scale::own_stage}},
     {settings::glasslog_metrics_listener.key, outside_the_node},
     {settings::glasslog_log_json.key, outside_the_node},
     {settings::connection_failed_authentication_delay.key, {Scale::period}},

@@ -107,6 +107,7 @@ broker::Properties server_properties(const Scenario& scenario, const std::string
     const auto offsets_replicas = std::min<std::size_t>(3, scenario.brokers.size());
     broker::Properties properties{
         {settings::node_id.key, std::to_string(number)},
+        {settings::glasslog_defaults.key, "kafka"},
         {settings::listeners.key, clients},
         {settings::advertised_listeners.key, clients},
         {settings::log_dirs.key, "data"},

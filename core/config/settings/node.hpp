@@ -28,6 +28,16 @@ inline constexpr Setting<Text> process_roles{
         "Makes the node a broker, a controller, or both (broker,controller). Without this setting "
         "the node is a cluster by itself."};
 
+inline constexpr std::string_view sets_of_defaults[] = {"safe", "kafka"};
+inline constexpr Setting<Text> glasslog_defaults{
+    .key = "glasslog.defaults",
+    .default_value = "safe",
+    .bounds = one_of(sets_of_defaults),
+    .scope = Scope::file_only,
+    .about =
+        "Chooses the values of settings that nobody has written. With kafka they are Apache "
+        "Kafka's, with which a power loss or a lost disk can take acknowledged records."};
+
 inline constexpr Setting<Text> broker_rack{
     .key = "broker.rack",
     .about =
