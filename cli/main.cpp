@@ -7,6 +7,7 @@
 #include "cli/sim/aborts.hpp"
 #include "cli/sim/explore/results.hpp"
 #include "core/base/text/nearest_word.hpp"
+#include "core/os/arguments.hpp"
 #include "core/protocol/software.hpp"
 
 #include <fmt/format.h>
@@ -206,7 +207,11 @@ void end_at_signals_as_first_process() {
 int main(int argc, char** argv) {
     end_at_signals_as_first_process();
     try {
-        const ExitCode code = run_program({argv, argv + argc});
+        Words words = glasslog::os::take_arguments({argv, argv + argc});
+        std::vector<char*> arguments;
+        for (std::string& word : words)
+            arguments.push_back(word.data());
+        const ExitCode code = run_program(arguments);
         const bool is_written = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
         return static_cast<int>(is_written || code != ExitCode::done ? code
                                                                      : report_unwritable_output());

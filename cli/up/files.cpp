@@ -3,6 +3,7 @@
 #include "cli/common/json.hpp"
 #include "cli/up/format.hpp"
 #include "core/os/os_random.hpp"
+#include "core/os/private_files.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/trace_files.hpp"
 #include "core/storage/names.hpp"
@@ -75,11 +76,11 @@ Expected<void, InputError> refuse_foreign_files(const ClusterPlan& plan) {
 
 Expected<void, InputError> make_node_files(const ClusterPlan& plan) {
     for (const NodePlan& node : plan.nodes) {
-        const auto made = os::make_directories(node.data);
+        const auto made = os::create_private_directory(node.data);
         if (!made) return Unexpected{unwritable(made.error())};
         if (node.is_tiered) TRY(create_directory(plan.store_directory()));
         const std::string text = properties_text(plan, node);
-        const auto written = os::replace_file(node.config_file(), as_bytes(text));
+        const auto written = os::replace_private_file(node.config_file(), as_bytes(text));
         if (!written) return Unexpected{unwritable(written.error())};
     }
     return {};
@@ -99,7 +100,7 @@ Expected<void, InputError> format_one(const ClusterPlan& plan,
                                       const NodePlan& node,
                                       const Identities& identities,
                                       Membership membership) {
-    const auto made = os::make_directories(node.data);
+    const auto made = os::create_private_directory(node.data);
     if (!made) return Unexpected{unwritable(made.error())};
     const auto formatted = format_node(plan, node, identities, membership);
     if (!formatted) return Unexpected{unwritable(formatted.error())};
@@ -195,7 +196,7 @@ Expected<void, InputError> create_directory(const std::string& directory) {
                                      "a directory for the files of the cluster",
                                      {}}};
     }
-    const auto made = os::make_directories(directory);
+    const auto made = os::create_private_directory(directory);
     if (!made) return Unexpected{unwritable(made.error())};
     return {};
 }

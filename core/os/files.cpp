@@ -1,7 +1,8 @@
-// The functions for files of process.hpp.
+// The functions for files of process.hpp and private_files.hpp.
 
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/io_error.hpp"
+#include "core/os/private_files.hpp"
 #include "core/os/process.hpp"
 
 #include <algorithm>
@@ -25,6 +26,27 @@ std::string stream_name(int fd) {
     if (fd == STDIN_FILENO) return "standard input";
     if (fd == STDOUT_FILENO) return "standard output";
     return fmt::format("fd {}", fd);
+}
+
+std::string replacement_of(const std::string& path) {
+    return path + ".tmp";
+}
+
+// `file` is open at replacement_of(path).
+Expected<void, IoError> replace_by(const Descriptor& file,
+                                   const std::string& path,
+                                   ByteView bytes) {
+    const std::string fresh = replacement_of(path);
+    if (auto written = write_all(file.get(), bytes); !written) {
+        written.error().subject = fresh;
+        return written;
+    }
+    if (::fsync(file.get()) != 0) return Unexpected{io_error(errno, fresh, "sync")};
+    if (::rename(fresh.c_str(), path.c_str()) != 0)
+        return Unexpected{io_error(errno, path, "replace")};
+    const std::string folder =
+        fs::path(path).has_parent_path() ? fs::path(path).parent_path().string() : std::string(".");
+    return sync_directory_at(folder);
 }
 
 }  // namespace
@@ -56,19 +78,17 @@ Expected<void, IoError> write_file(const std::string& path, ByteView bytes) {
     return written;
 }
 
+// The new content of a private file must not be readable to others.
 Expected<void, IoError> replace_file(const std::string& path, ByteView bytes) {
-    const std::string fresh = path + ".tmp";
-    const Descriptor file = TRY(create_file(fresh));
-    if (auto written = write_all(file.get(), bytes); !written) {
-        written.error().subject = fresh;
-        return written;
-    }
-    if (::fsync(file.get()) != 0) return Unexpected{io_error(errno, fresh, "sync")};
-    if (::rename(fresh.c_str(), path.c_str()) != 0)
-        return Unexpected{io_error(errno, path, "replace")};
-    const std::string folder =
-        fs::path(path).has_parent_path() ? fs::path(path).parent_path().string() : std::string(".");
-    return sync_directory_at(folder);
+    std::error_code missing;
+    const fs::perms shared = fs::perms::group_all | fs::perms::others_all;
+    if ((fs::status(path, missing).permissions() & shared) == fs::perms::none)
+        return replace_private_file(path, bytes);
+    return replace_by(TRY(create_file(replacement_of(path))), path, bytes);
+}
+
+Expected<void, IoError> replace_private_file(const std::string& path, ByteView bytes) {
+    return replace_by(TRY(create_private_file(replacement_of(path))), path, bytes);
 }
 
 Expected<Bytes, IoError> read_tail(const std::string& path, std::size_t bytes_max) {
@@ -94,6 +114,14 @@ Expected<void, IoError> make_directories(const std::string& path) {
     // The name is taken by something that is not a directory.
     const int reason = fs::exists(path, unknown) ? EEXIST : error.value();
     return Unexpected{io_error(reason, path, "create the directory")};
+}
+
+Expected<void, IoError> create_private_directory(const std::string& path) {
+    if (::mkdir(path.c_str(), owner_directory_mode) == 0) return {};
+    const bool is_new = errno == ENOENT;
+    TRY(make_directories(path));
+    if (!is_new || ::chmod(path.c_str(), owner_directory_mode) == 0) return {};
+    return Unexpected{io_error(errno, path, "set the permissions")};
 }
 
 Expected<void, IoError> remove_tree(const std::string& path) {
@@ -154,6 +182,19 @@ std::string environment(const std::string& name) {
 Expected<Descriptor, IoError> create_file(const std::string& path) {
     Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
     if (!file) return Unexpected{io_error(errno, path, "create")};
+    return file;
+}
+
+Expected<Descriptor, IoError> create_private_file(const std::string& path) {
+    Descriptor file(
+        ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, owner_file_mode));
+
+    struct stat status{};
+
+    if (!file || ::fstat(file.get(), &status) != 0)
+        return Unexpected{io_error(errno, path, "create")};
+    if (S_ISREG(status.st_mode) && (status.st_mode & (S_IRWXG | S_IRWXO)) != 0)
+        ignore(::fchmod(file.get(), owner_file_mode), "some file systems have no permissions");
     return file;
 }
 

@@ -3,12 +3,14 @@
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/config/settings/tiered_storage.hpp"
+#include "core/os/private_files.hpp"
 #include "core/os/process.hpp"
 #include "core/os/store/directory_store.hpp"
 #include "core/os/trace/trace_files.hpp"
 
 #include <algorithm>
 #include <cctype>
+#include <sys/stat.h>
 
 namespace glasslog::cli {
 namespace {
@@ -220,13 +222,16 @@ Expected<std::shared_ptr<os::BlockingStore>, InputError> open_store(const StoreS
     using Store = std::shared_ptr<os::BlockingStore>;
     if (settings.s3) return Store(os::make_s3_store(*settings.s3));
     if (settings.creates_directory) {
-        const auto made = os::make_directories(settings.directory);
+        const auto made = os::create_private_directory(settings.directory);
         if (!made) {
             return Unexpected{InputError{settings::rsm_config_dir.key,
                                          made.error().text(),
                                          {},
                                          "set it to a directory that this user can write"}};
         }
+        // Version 1.0 has created this directory and its objects for all to read.
+        ignore(::chmod(settings.directory.c_str(), os::owner_directory_mode),
+               "it can be a mount point of another user");
     }
     return Store(os::make_directory_store(settings.directory));
 }

@@ -1,8 +1,10 @@
 #include "core/os/disk/os_disk.hpp"
 
 #include "core/os/disk/directory_work.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/disk/os_file.hpp"
 #include "core/os/io_error.hpp"
+#include "core/os/private_files.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -35,30 +37,17 @@ int flags_of(runtime::OpenMode mode) {
     UNREACHABLE("open mode {}", static_cast<int>(mode));
 }
 
-// Only the owner has access to the files of a node: they contain records and SCRAM keys.
-constexpr mode_t private_file_mode = 0600;
-constexpr mode_t private_directory_mode = 0700;
-
-// Parents get the usual permissions, and a directory that exists keeps its own.
-Expected<void, IoError> make_private_directory(const std::string& path) {
-    if (::mkdir(path.c_str(), private_directory_mode) == 0) return {};
-    const bool is_new = errno == ENOENT;
-    TRY(make_directories(path));
-    if (!is_new || ::chmod(path.c_str(), private_directory_mode) == 0) return {};
-    return Unexpected{io_error(errno, path, "set the permissions")};
-}
-
 // A log directory that has vanished must not return as an empty parent. The broker would go on
 // acknowledging appends to its open files, which no restart can find.
 Expected<void, IoError> make_directory_in(const DiskLane& lane, const std::string& path) {
     const std::string& root = lane.directory();
     if (!root.empty() && path != root && ::access(root.c_str(), F_OK) != 0)
         return Unexpected{io_error(errno, root, "find the directory")};
-    return make_private_directory(path);
+    return create_private_directory(path);
 }
 
 Expected<Descriptor, IoError> open_file(const std::string& path, runtime::OpenMode mode) {
-    Descriptor opened(::open(path.c_str(), flags_of(mode) | O_CLOEXEC, private_file_mode));
+    Descriptor opened(::open(path.c_str(), flags_of(mode) | O_CLOEXEC, owner_file_mode));
     if (!opened) return Unexpected{io_error(errno, path, "open")};
     return opened;
 }

@@ -2,7 +2,7 @@
 
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/io_error.hpp"
-#include "core/os/process.hpp"
+#include "core/os/private_files.hpp"
 
 #include <climits>
 
@@ -158,12 +158,12 @@ private:
     Expected<Descriptor, IoError> create_unfinished(const ObjectPaths& paths) const {
         constexpr int attempt_count_max = 100;
         for (int attempt = 1;; ++attempt) {
-            if (::mkdir(paths.folder.c_str(), 0777) != 0 && errno != EEXIST) {
+            if (::mkdir(paths.folder.c_str(), owner_directory_mode) != 0 && errno != EEXIST) {
                 IoError error = io_error(errno, paths.folder, "create the directory");
                 TRY(check_root());
                 return Unexpected{std::move(error)};
             }
-            auto file = create_file(paths.unfinished);
+            auto file = create_private_file(paths.unfinished);
             if (file || file.error().code != IoCode::not_found || attempt == attempt_count_max)
                 return file;
         }

@@ -1,9 +1,11 @@
 #include "core/os/trace/file_sink.hpp"
 
+#include "core/os/private_files.hpp"
+
 namespace glasslog::os {
 
 Expected<std::unique_ptr<FileSink>, IoError> FileSink::create(const std::string& path) {
-    return std::make_unique<FileSink>(TRY(create_file(path)), path);
+    return std::make_unique<FileSink>(TRY(create_private_file(path)), path);
 }
 
 Expected<void, IoError> FileSink::write(ByteView frame) {

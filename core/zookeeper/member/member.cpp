@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/zookeeper/tree/acl.hpp"
+#include "core/zookeeper/wire/secret_paths.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -298,8 +299,9 @@ void Member::trace_outcome(const Command& command, const Outcome& outcome) {
         trace::kinds::ZnodeChanged event{zxid, znode_change(change.type), change.path};
         event.by = session;
         if (const Znode* const znode = tree_.state().znodes.find(change.path)) {
-            // Traces are passed on to others, so they omit data that an ACL protects.
-            if (znode->data && permits(znode->acl, Permission::read, {}))
+            // Traces are passed on to others, so they omit secrets, and what an ACL protects.
+            if (znode->data && !is_secret_path(change.path) &&
+                permits(znode->acl, Permission::read, {}))
                 event.data = znode->data->substr(0, traced_data_bytes_max);
             event.version = znode->version;
             event.owner = znode->owner.value();

@@ -1,6 +1,6 @@
 #include "gui/window/export/files.hpp"
 
-#include "core/os/process.hpp"
+#include "core/os/private_files.hpp"
 #include "gui/model/flights.hpp"
 #include "gui/model/text/sentences.hpp"
 #include "gui/window/paint/painter.hpp"
@@ -63,8 +63,8 @@ QByteArray slice_of(const Run& run, const Export& wanted) {
 }
 
 Expected<void, std::string> save(const std::string& path, const QByteArray& bytes) {
-    const auto written =
-        os::replace_file(path, as_bytes({bytes.data(), std::size_t(bytes.size())}));
+    const auto replace = path.ends_with(".trace") ? os::replace_private_file : os::replace_file;
+    const auto written = replace(path, as_bytes({bytes.data(), std::size_t(bytes.size())}));
     if (!written) return Unexpected{written.error().text()};
     return {};
 }

@@ -1,6 +1,7 @@
 // glasslog-gui: the course, the workshop, real clusters and traces in a window, and pictures of all
 // these.
 
+#include "core/os/arguments.hpp"
 #include "gui/window/appearance.hpp"
 #include "gui/window/paint/painter.hpp"
 #include "gui/window/shell/launch.hpp"
@@ -48,7 +49,13 @@ void skip_noise(QtMsgType type, const QMessageLogContext& context, const QString
 }  // namespace
 }  // namespace glasslog::gui
 
-int main(int argc, char** argv) {
+int main(int argc, char** visible) {
+    std::vector<std::string> words = glasslog::os::take_arguments({visible, visible + argc});
+    std::vector<char*> arguments;
+    for (std::string& word : words)
+        arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    char** const argv = arguments.data();
     const char* const displays[] = {"QT_QPA_PLATFORM", "DISPLAY", "WAYLAND_DISPLAY"};
     const bool has_display =
         std::any_of(std::begin(displays), std::end(displays), qEnvironmentVariableIsSet);

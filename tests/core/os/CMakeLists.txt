@@ -1,5 +1,5 @@
 glasslog_test(os_test LABEL fast
-    SOURCES cause_test.cpp disk_test.cpp node_test.cpp interprocess_test.cpp process_test.cpp stall_test.cpp trace/trace_feed_test.cpp
+    SOURCES arguments_test.cpp cause_test.cpp disk_test.cpp node_test.cpp interprocess_test.cpp process_test.cpp stall_test.cpp trace/trace_feed_test.cpp
         reactor/timer_queue_test.cpp
     DEPENDS core_os)
 glasslog_test(web_server_test LABEL fast SOURCES http/web_server_test.cpp DEPENDS core_os_http)

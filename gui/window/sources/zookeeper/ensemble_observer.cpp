@@ -4,6 +4,7 @@
 #include "core/timeline/fold/fold.hpp"
 #include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "core/trace/kinds/zookeeper.hpp"
+#include "core/zookeeper/wire/secret_paths.hpp"
 
 #include <algorithm>
 
@@ -43,7 +44,8 @@ void EnsembleObserver::see_znode(const std::string& path,
                                  const zookeeper::Reply& reply,
                                  Discovery discovery) {
     zxid_ = std::max(zxid_, reply.zxid.value());
-    const std::string data = reply.data.value_or("").substr(0, reported_data_bytes_max);
+    const std::size_t shown_bytes = zookeeper::is_secret_path(path) ? 0 : reported_data_bytes_max;
+    const std::string data = reply.data.value_or("").substr(0, shown_bytes);
     const std::int64_t owner = reply.stat.ephemeral_owner.value();
     const trace::ZnodePicture* const known = snapshot_.zookeeper->root->find(path);
     const bool is_new = known == nullptr || known->event == trace::no_event;

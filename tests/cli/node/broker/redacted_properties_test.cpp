@@ -20,5 +20,14 @@ TEST(RedactedPropertiesTest, HidesOnlyValuesThatMayBeSecret) {
               "ssl.keystore.password=[hidden]\n");
 }
 
+TEST(RedactedPropertiesTest, HidesUnknownKeysAndFreeTexts) {
+    EXPECT_EQ(redacted_text({{"num.partitions", "3"},
+                             {"plugin.credential", "p1"},
+                             {"sasl.oauthbearer.jwks.endpoint.url", "https://a:p2@host"}}),
+              "num.partitions=3\n"
+              "plugin.credential=[hidden]\n"
+              "sasl.oauthbearer.jwks.endpoint.url=[hidden]\n");
+}
+
 }  // namespace
 }  // namespace glasslog::cli
