@@ -4,6 +4,7 @@ They are built from scratch, with the programs of a Debian system, and differ in
 They have the paths at which compose files and Testcontainers expect the scripts, tools, secrets and
 data of the images that they replace. The scripts only call `glasslog container`.
 """
+import re
 import sys
 import tarfile
 import tempfile
@@ -19,6 +20,7 @@ PATH = "/usr/local/bin:/usr/bin:/usr/sbin"
 # which would hide a user's volume at the parent. This way, the user's volume gets the data at either path.
 VOLUMES = ["/var/lib/kafka", "/var/lib/zookeeper"]
 CONFIG = [f"user={USER}:0", f"workingdir={HOME}", f"env=PATH={PATH}", "env=KAFKA_HOME=/opt/kafka",
+          "env=container=oci",  # A listener without a host must be open to published ports.
           "exposedports=9092/tcp", *(f"volume={path}" for path in VOLUMES), "cmd=glasslog", "cmd=container"]
 
 # Health checks and start scripts use these. BusyBox has all other usual commands.
@@ -78,6 +80,8 @@ def add_sample_settings(root):
             text = file.read_text()
             for local, from_outside in PUBLISHED_PORTS.items():
                 text = text.replace(local, from_outside)
+            # Users mount their volumes there, and nothing empties the /tmp of a container.
+            text = re.sub(r"#.*\n(.*)\$\{XDG_STATE_HOME\}/glasslog/", r"\1/tmp/glasslog-", text)
             file.write_text(text)
     # `glasslog container` would take these for files that the user has mounted, and add the variables to them.
     for file in root.glob("opt/**/config/server.properties"):

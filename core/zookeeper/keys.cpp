@@ -1,5 +1,7 @@
 #include "core/zookeeper/keys.hpp"
 
+#include "core/config/settings/node.hpp"
+
 #include <type_traits>
 
 namespace glasslog::zookeeper {
@@ -39,6 +41,9 @@ constexpr Key server_key_rows[]{
     key_row(keys::data_dir),
     key_row(keys::client_port),
     key_row(keys::client_port_address),
+    {.name = settings::glasslog_defaults.key,
+     .default_text = settings::glasslog_defaults.default_value,
+     .about = "With kafka, a client port without an address is always opened on all addresses."},
     key_row(keys::tick_time),
     key_row(keys::min_session_timeout),
     key_row(keys::max_session_timeout),

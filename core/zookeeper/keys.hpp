@@ -88,7 +88,9 @@ inline constexpr Setting<std::int32_t> client_port{
 inline constexpr Setting<Text> client_port_address{
     .key = "clientPortAddress",
     .default_value = "0.0.0.0",
-    .about = "The clientPort is opened on this address."};
+    .about =
+        "The clientPort is opened on this address. Outside containers, a new standalone server "
+        "uses 127.0.0.1 unless this is set."};
 
 inline constexpr Setting<Duration> tick_time{
     .key = "tickTime",
@@ -278,7 +280,9 @@ inline constexpr Setting<std::int32_t> secure_client_port{
 inline constexpr Setting<Text> secure_client_port_address{
     .key = "secureClientPortAddress",
     .default_value = client_port_address.default_value,
-    .about = "The secureClientPort is opened on this address."};
+    .about =
+        "The secureClientPort is opened on this address. Its default is chosen like that of "
+        "clientPortAddress."};
 
 inline constexpr Setting<Text> key_store_location{
     .key = "ssl.keyStore.location",

@@ -22,5 +22,7 @@ RUN groupadd --gid 10001 glasslog && \
 USER 10001:10001
 VOLUME /var/lib/glasslog
 WORKDIR /var/lib/glasslog
+# Published ports arrive from outside, so a listener without a host must listen on all addresses.
+ENV container=docker
 ENTRYPOINT ["glasslog"]
 CMD ["broker", "--require-logins", "--config", "/etc/glasslog/server.properties"]

@@ -6,6 +6,7 @@
 #include "cli/node/broker/broker_id.hpp"
 #include "cli/node/broker/broker_trace.hpp"
 #include "cli/node/broker/cluster_check.hpp"
+#include "cli/node/broker/local_listeners.hpp"
 #include "cli/node/broker/log_line.hpp"
 #include "cli/node/broker/monitor.hpp"
 #include "cli/node/broker/node_flags.hpp"
@@ -55,13 +56,13 @@ struct BrokerFlags {
 
 constexpr const char* broker_examples =
     "Examples:\n"
-    "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:9092\n"
+    "  glasslog broker --data kafka-data --listen 127.0.0.1:9092\n"
     "  glasslog broker --config server.properties --reactors 2\n"
     "  glasslog broker config/server.properties --override broker.id=1\n"
-    "  glasslog broker --data /tmp/glasslog --listen 127.0.0.1:0 --trace broker.trace\n"
-    "  glasslog broker --data /tmp/glasslog --listen :9092 --set num.partitions=3\n"
+    "  glasslog broker --data kafka-data --listen 127.0.0.1:0 --trace broker.trace\n"
+    "  glasslog broker --data kafka-data --listen :9092 --set num.partitions=3\n"
     "  glasslog broker --temporary\n"
-    "  glasslog broker --data /tmp/glasslog --metrics 127.0.0.1:9404 --log-json\n"
+    "  glasslog broker --data kafka-data --metrics 127.0.0.1:9404 --log-json\n"
     "SIGTERM, SIGHUP and Ctrl-C stop the broker cleanly; a second signal ends it immediately.";
 
 constexpr const char* ring_needs_one =
@@ -384,8 +385,10 @@ ExitCode run(const BrokerFlags& flags, std::optional<int> parent) {
         return ExitCode::failed;
     }
     limit_connections(*config);
-    for (const std::string& warning : static_setting_warnings(*config))
+    for (const std::string& warning : static_setting_warnings(*config, flags.is_temporary))
         print_line(*config, trace::LogLevel::warning, warning);
+    for (const std::string& note : local_listener_notes(*config))
+        print_line(*config, trace::LogLevel::info, note);
     auto output = TraceOutput::open(flags.trace, config->properties, os::OsClock().origin());
     if (!output) return complain("broker", output.error());
     if ((*output)->is_ring() && config->reactor_count > 1)
@@ -423,9 +426,11 @@ ExitCode run_temporary(BrokerFlags flags) {
     }
     flags.node.data = *directory;
     if (flags.node.listen.empty()) flags.node.listen = "127.0.0.1:0";
-    // The first group starts sooner with these. Later settings override them.
-    for (const char* setting :
-         {"group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1"})
+    // The first group starts sooner with these, and data that is deleted need not be synced. Later
+    // settings override them.
+    for (const char* setting : {"group.initial.rebalance.delay.ms=0",
+                                "offsets.topic.num.partitions=1",
+                                "glasslog.durable.acks=false"})
         flags.node.properties.emplace(flags.node.properties.begin(), setting);
     const ExitCode code = run(flags, parent);
     for (const std::string& path : {*directory, default_store_directory(*directory)}) {

@@ -1,7 +1,9 @@
 #include "cli/node/broker/node_flags.hpp"
 
 #include "cli/common/messages.hpp"
+#include "cli/common/state_directory.hpp"
 #include "cli/node/broker/ignored_protections.hpp"
+#include "cli/node/broker/local_listeners.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/config/advice.hpp"
 #include "core/config/protections.hpp"
@@ -139,8 +141,10 @@ Expected<broker::Config, InputError> config_of(broker::Properties properties,
     TRY(check_identity(properties, where));
     TRY(check_misspelled_protections(properties, where));
     TRY(check_has_directory(properties, where));
+    TRY(expand_state_home(properties));
     broker::Config config = TRY(broker::config_from(std::move(properties), where, os::host_name()));
     TRY(check_protections_apply(config, where));
+    keep_listeners_local(config);
     if (lacks_id) config.node_id = no_node;
     return config;
 }

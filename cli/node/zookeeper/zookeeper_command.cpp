@@ -2,11 +2,14 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/common/state_directory.hpp"
 #include "cli/node/broker/trace_flusher.hpp"
 #include "cli/node/broker/trace_output.hpp"
 #include "cli/node/doctor/checks.hpp"
+#include "cli/node/zookeeper/local_ports.hpp"
 #include "cli/node/zookeeper/security.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/heap.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
@@ -40,7 +43,7 @@ constexpr const char* zookeeper_examples =
     "Examples:\n"
     "  glasslog zookeeper config/zookeeper.properties\n"
     "  glasslog zookeeper zoo.cfg -Dzookeeper.4lw.commands.whitelist='*'\n"
-    "  glasslog zookeeper -DdataDir=/tmp/zookeeper -DclientPort=2181\n"
+    "  glasslog zookeeper -DdataDir=zookeeper -DclientPort=2181\n"
     "The file has the keys of Apache ZooKeeper. A server of an ensemble also needs\n"
     "the lines server.N=HOST:PORT:PORT, and its own N in the file myid in dataDir.";
 
@@ -98,6 +101,7 @@ Expected<zookeeper::Properties, InputError> properties_of(const ZooKeeperFlags& 
         more.erase("version");
         properties.merge(more);
     }
+    TRY(expand_state_home(properties));
     return properties;
 }
 
@@ -131,7 +135,7 @@ Expected<zookeeper::Config, InputError> config_of(const ZooKeeperFlags& flags) {
         return Unexpected{InputError{"FILE",
                                      "missing",
                                      "zoo.cfg or zookeeper.properties",
-                                     "without a file: -DdataDir=/tmp/zookeeper -DclientPort=2181"}};
+                                     "without a file: -DdataDir=zookeeper -DclientPort=2181"}};
     }
     if (properties.contains("log.dirs") && !properties.contains(zookeeper::keys::data_dir.key)) {
         return Unexpected{InputError{flags.where(),
@@ -184,7 +188,7 @@ void announce_ensemble(const zookeeper::Config& config, runtime::Trace& trace) {
 }
 
 // Returns why the server has failed, if it has.
-std::optional<IoError> serve(const zookeeper::Config& config,
+std::optional<IoError> serve(zookeeper::Config config,
                              const ZooKeeperSecurity& security,
                              TraceOutput& output,
                              LogFormat format) {
@@ -204,6 +208,10 @@ std::optional<IoError> serve(const zookeeper::Config& config,
         trace::kinds::NodeStarted{fmt::format("zookeeper {}", id), trace::NodeRole::zookeeper, 1});
     for (const std::string& warning : zookeeper::config_warnings(config))
         trace::log(*trace, trace::LogLevel::warning, "zookeeper", warning);
+    const auto notes = keep_ports_local(config);
+    if (!notes) return notes.error();
+    for (const std::string& note : *notes)
+        trace::log(*trace, trace::LogLevel::info, "zookeeper", note);
     std::optional<IoError> failure;
     {
         const runtime::Runtime runtime = node.runtimes().front();
@@ -236,6 +244,13 @@ ExitCode run(const ZooKeeperFlags& flags) {
     if (!config) return complain("zookeeper", config.error());
     const auto security = load_security(*config, flags.where());
     if (!security) return complain("zookeeper", security.error());
+    // This comes before the trace is created, which may be that of the running server.
+    for (const std::string& directory : {config->directory, config->directory + "/glasslog"}) {
+        const auto unlocked = os::check_unlocked(directory);
+        if (unlocked) continue;
+        fmt::print(stderr, "glasslog zookeeper: {}\n", unlocked.error().text());
+        return ExitCode::failed;
+    }
     // The trace has no settings, because some are passwords.
     auto output = TraceOutput::open(flags.trace, {}, os::OsClock().origin());
     if (!output) return complain("zookeeper", output.error());

@@ -18,7 +18,8 @@ inline constexpr Setting<Text> listeners{
     .effect = Effect::from_file,
     .about =
         "Lists the addresses to listen on, each as NAME://HOST:PORT. Without a host, the node "
-        "listens on all addresses and advertises the name of the machine."};
+        "advertises the name of the machine and listens on all addresses; outside containers, it "
+        "listens only on loopback if advertised.listeners has such an address."};
 
 inline constexpr Setting<Text> advertised_listeners{
     .key = "advertised.listeners",
