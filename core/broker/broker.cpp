@@ -3,6 +3,7 @@
 #include "core/broker/cluster/controlled_shutdown.hpp"
 #include "core/broker/cluster/controller_registrar.hpp"
 #include "core/broker/cluster/directory_assignments.hpp"
+#include "core/broker/cluster/growth_requests.hpp"
 #include "core/broker/cluster/isr_changes.hpp"
 #include "core/broker/cluster/log_reports.hpp"
 #include "core/broker/cluster/registrar.hpp"
@@ -24,6 +25,7 @@
 #include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -162,6 +164,7 @@ private:
         storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
         if (rules_.storage.integrity == storage::IntegrityRule::trusts_disk)
             how.writers = storage::Writers::unchecked;
+        if (how.format) drawn_directory_id_ = how.format->directory_id;
         directories_.open(how,
                           gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
                               if (!opened) return fail(std::move(opened).error());
@@ -259,6 +262,7 @@ private:
         service_->start(gate_.wrap([this](Expected<void, IoError> started) {
             if (!started) return refuse_log(std::move(started).error());
             if (is_stopping_) return;
+            watch_for_acls();
             start_watch_.set_metadata(*service_);
             disks_->attach(*service_);
             start_watch_.enter(StartStep::controller);
@@ -282,6 +286,25 @@ private:
         if (started_ || is_stopping_) return fail(std::move(error));
         log(trace::LogLevel::error, "stopping: " + error.text());
         if (failed_) std::exchange(failed_, {})(std::move(error));
+    }
+
+    // Stops a node that would ignore the cluster's ACLs, during its start or later. A node that has
+    // not caught up may know only of ACLs that have since been deleted.
+    void watch_for_acls() {
+        if (!is_authorizer_undecided(config_)) return;
+        subscribe(first_reactor, [this](const metadata::ImagePtr& image) {
+            if (is_stopping_ || !would_ignore_acls(config_, *image)) return;
+            if (!zookeeper_ && !service_->has_caught_up()) return;
+            runtimes_.front().executor.post(gate_.wrap([this] { stop_for_acls(); }));
+        });
+    }
+
+    void stop_for_acls() {
+        stop([this] {
+            IoError error = ignored_acls_error(config_);
+            if (started_) return std::exchange(started_, {})(Unexpected{std::move(error)});
+            if (failed_) std::exchange(failed_, {})(std::move(error));
+        });
     }
 
     std::int16_t protocol_number(const ListenerAddress& listener) const {
@@ -390,7 +413,12 @@ private:
         open_controller_clients(zookeeper_->epoch());
         const protocol::BrokerRegistrationRequest advertised = registration();
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
-        self.previous_epoch = advertised.previous_broker_epoch;
+        // The second condition covers a directory whose first start ended before it registered.
+        const bool is_new = opened_->meta.directory_id == drawn_directory_id_ ||
+                            opened_->clean_shutdown == no_broker_epoch;
+        self.previous_epoch = is_new && opened_->partitions.empty()
+                                  ? zookeeper::kafka::epoch_of_new_directory
+                                  : advertised.previous_broker_epoch;
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
         zookeeper::kafka::TopicIds on_disk;
@@ -399,6 +427,7 @@ private:
             id = found.topic_id.value_or(id);
         }
         zookeeper_->load(std::move(self), std::move(on_disk), [this] {
+            watch_for_acls();
             report_missing_folders(*opened_, *image(), runtimes_.front().trace);
             open_logs();
         });
@@ -463,7 +492,8 @@ private:
                                  *channel_,
                                  *registrar_,
                                  *service_,
-                                 directories_);
+                                 directories_,
+                                 config_.properties);
             follow_cordons(*image());
             places_->fail_unopened();
             if (has_lost_disk_) return;
@@ -594,6 +624,7 @@ private:
     void serve() {
         if (is_stopping_ || has_lost_disk_ || is_serving_) return;
         is_serving_ = true;
+        growth_.emplace(runtimes_.front(), *channel_, config_);
         disks_->serve(*channel_, zookeeper_ ? zookeeper_->epoch() : registrar_->epoch());
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             const ReactorId id(static_cast<std::int32_t>(i));
@@ -604,6 +635,7 @@ private:
                 if (is_tended && assignments_) assignments_->follow_image();
                 if (is_tended && registrar_) follow_cordons(*image);
                 if (is_tended) follow_logs(image);
+                if (is_tended) growth_->follow_image(image);
                 table_.at(id).set_image(std::move(image));
             });
         }
@@ -692,12 +724,14 @@ private:
     std::unique_ptr<ControllerRegistrar>
         // Only a controller with listeners has this.
         controller_registrar_;
+    Uuid drawn_directory_id_;               // a directory with this id was formatted by this start
     Uuid incarnation_;                      // set before any reactor opens its logs
     std::unique_ptr<Registrar> registrar_;  // only a broker has this
     std::unique_ptr<ProducerIds> producer_ids_;
     std::unique_ptr<IsrChanges> isr_changes_;
     std::optional<DirectoryAssignments> assignments_;
     std::optional<LogReports> log_reports_;
+    std::optional<GrowthRequests> growth_;
 
     struct Describing {
         std::size_t left = 0;  // reactors

@@ -1,6 +1,7 @@
 #include "core/broker/controller_apis.hpp"
 
 #include "core/broker/cluster/envelope.hpp"
+#include "core/broker/config/security.hpp"
 #include "core/broker/handlers/api_versions.hpp"
 #include "core/broker/security/screening.hpp"
 #include "core/protocol/api_list.hpp"
@@ -109,9 +110,10 @@ ControllerApis::ControllerApis(const runtime::Runtime& runtime,
 }
 
 bool ControllerApis::can_authorize(ApiKey key, const Requester& requester) const {
-    return !authorizer_ || service_.has_caught_up() ||
-           config_.security.authorizer->super_users.contains(requester.principal) ||
-           std::ranges::find(quorum_apis, key) != quorum_apis.end();
+    if (std::ranges::find(quorum_apis, key) != quorum_apis.end()) return true;
+    if (!authorizer_) return !would_ignore_acls(config_, *service_.image());
+    return service_.has_caught_up() ||
+           config_.security.authorizer->super_users.contains(requester.principal);
 }
 
 const metadata::Authorizer* ControllerApis::authorizer() {

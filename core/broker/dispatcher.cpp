@@ -1,5 +1,6 @@
 #include "core/broker/dispatcher.hpp"
 
+#include "core/broker/config/security.hpp"
 #include "core/broker/handlers/api_versions.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
@@ -125,6 +126,9 @@ void charge_decoded(Reactor& reactor, rpc::Responder& responder, std::size_t byt
 }
 
 void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request request) {
+    // Such a node stops, but it takes time to move its leaders.
+    if (would_ignore_acls(reactor.config(), reactor.image()))
+        return reject(reactor, from, std::move(request), "ACLs need authorizer.class.name");
     const ApiKey key = request.header.request_api_key;
     if (!is_served(reactor.config(), key, request.header.request_api_version)) {
         if (key != protocol::ApiVersionsRequest::key) {

@@ -62,7 +62,7 @@ ConfigWatch::ConfigWatch(const runtime::Runtime& runtime,
       options_(options),
       changed_(std::move(changed)),
       feeds_{{paths::config_changes, parse_change_notification}} {
-    if (!options.controller.has_authorizer) return;
+    if (!options.reads_acls()) return;
     for (const char* const folder : acl_change_folders)
         feeds_.push_back({folder, parse_acl_notification});
 }
@@ -86,7 +86,7 @@ void ConfigWatch::read_all(runtime::Task done) {
     for (const auto& [entity, stored] : stored_)
         known.insert(entity);
     std::vector<std::string> folders;
-    if (options_.controller.has_authorizer) folders = acl_folders();
+    if (options_.reads_acls()) folders = acl_folders();
     folders.insert(folders.end(), {"topics", "brokers", "users", "clients", "ips"});
     list(std::move(folders), std::move(known), std::move(done));
 }
@@ -121,6 +121,7 @@ void ConfigWatch::read_notifications(Feed& feed) {
     session_.send_until_answered(
         {get_children(feed.path, Watch::yes)},
         [this, &feed](Replies listed) {
+            if (listed.front().error == Error::no_node) await_folder(feed);
             std::vector<std::string>& names = listed.front().names;
             std::ranges::sort(names);
             if (listed.front().error == Error::ok) see_listing(feed, names, listed.front().stat);
@@ -133,6 +134,14 @@ void ConfigWatch::read_notifications(Feed& feed) {
                                              take_notifications(feed, names, replies);
                                          });
         });
+}
+
+// The folders of ACLs are missing until a broker with an authorizer starts, and only `exists` can
+// watch a missing znode.
+void ConfigWatch::await_folder(Feed& feed) {
+    session_.send_until_answered({exists(feed.path, Watch::yes)}, [this, &feed](Replies found) {
+        if (found.front().error == Error::ok) read_notifications(feed);
+    });
 }
 
 // Suppose that A's clock is an hour ahead, so that it deletes each notification as soon as it has

@@ -1,6 +1,6 @@
 #pragma once
 
-// ConfigWatch: a broker's copy of the znodes below /config, and with an authorizer of the ACLs. It
+// ConfigWatch: a broker's copy of the znodes below /config, and of the ACLs if it needs them. It
 // watches only the folders of notifications, such as /config/changes, and reads an entity again
 // when a notification names it. If it has missed one, it reads them all.
 
@@ -69,6 +69,7 @@ private:
 
     void read_all(runtime::Task done);
     void read_notifications(Feed& feed);
+    void await_folder(Feed& feed);
     void see_listing(Feed& feed, const std::vector<std::string>& names, const Stat& stat);
     void list(std::vector<std::string> folders, Entities found, runtime::Task done);
     void take_notifications(Feed& feed,

@@ -21,10 +21,15 @@ struct ModeOptions {
     Duration notification_lifetime =
         settings::glasslog_zookeeper_notification_lifetime.default_value;
     metadata::ControllerOptions controller;
-    std::string listener;  // inter.broker.listener.name
+    bool looks_for_acls = false;  // reads the ACLs even without an authorizer
+    std::string listener;         // inter.broker.listener.name
     bool deletes_topics = settings::delete_topic_enable.default_value;
     Rules rules;
     std::string cluster_id = {};  // read from ZooKeeper at the start
+
+    bool reads_acls() const { return controller.has_authorizer || looks_for_acls; }
+
+    bool protects_znodes() const { return static_cast<bool>(client.acl_for); }
 };
 
 }  // namespace glasslog::zookeeper::kafka

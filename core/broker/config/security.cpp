@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/security.hpp"
@@ -17,6 +18,10 @@ constexpr std::string_view standard_authorizer =
 // The second is its name before Kafka 2.4.
 constexpr std::string_view zookeeper_authorizers[] = {"kafka.security.authorizer.AclAuthorizer",
                                                       "kafka.security.auth.SimpleAclAuthorizer"};
+
+std::string_view usual_authorizer(const Config& config) {
+    return config.zookeeper ? zookeeper_authorizers[0] : standard_authorizer;
+}
 
 // A misspelt name such as SASL_TLS counts, too, so that it is refused.
 bool is_named_secure(std::string_view listener) {
@@ -72,8 +77,7 @@ Expected<void, InputError> read_authorizer(const std::string& where, Config& con
         return Unexpected{InputError{where, std::move(what), {}, std::move(hint)}};
     };
     const std::string name = config.get(settings::authorizer_class_name);
-    const std::string_view usual =
-        config.zookeeper ? zookeeper_authorizers[0] : standard_authorizer;
+    const std::string_view usual = usual_authorizer(config);
     for (const auto& [key, value] : config.properties) {
         const bool is_of_acls =
             key == settings::super_users.key || normal_name(key).starts_with("AUTHORI");
@@ -130,6 +134,25 @@ Expected<void, InputError> read_security(const std::string& where, Config& confi
         TRY(read_protocol(where, config, config.quorum.listener_name));
     TRY(read_authorizer(where, config));
     return read_tokens(where, config);
+}
+
+bool is_authorizer_undecided(const Config& config) {
+    return !config.security.authorizer && config.find(settings::authorizer_class_name) == nullptr &&
+           config::has_safe_defaults(config.properties);
+}
+
+bool would_ignore_acls(const Config& config, const metadata::Image& image) {
+    return !image.security.access_rules.empty() && is_authorizer_undecided(config);
+}
+
+IoError ignored_acls_error(const Config& config) {
+    return {
+        .subject = settings::authorizer_class_name.key,
+        .detail = fmt::format(
+            "the cluster has ACLs, and this node does not serve without the setting; to enforce "
+            "them, set authorizer.class.name={} and super.users as on the other nodes; to let "
+            "every client do everything, write authorizer.class.name= without a value",
+            usual_authorizer(config))};
 }
 
 bool lacks_authorizer(const Config& config, std::string_view key) {

@@ -16,6 +16,15 @@ using protocol::SecurityProtocol;
 // Called by config_from.
 Expected<void, InputError> read_security(const std::string& where, Config& config);
 
+// True if the node has no authorizer, and nobody has written that it should have none.
+bool is_authorizer_undecided(const Config& config);
+
+// True if such a node must not serve, because it would let in the clients that the ACLs deny.
+bool would_ignore_acls(const Config& config, const metadata::Image& image);
+
+// Says that to the operator, with the two remedies.
+IoError ignored_acls_error(const Config& config);
+
 // Returns true for a setting of the authorizer if the node has no authorizer.
 bool lacks_authorizer(const Config& config, std::string_view key);
 

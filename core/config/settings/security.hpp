@@ -308,7 +308,8 @@ inline constexpr Setting<Text> authorizer_class_name{
     .about =
         "Set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs, or "
         "in ZooKeeper mode to kafka.security.authorizer.AclAuthorizer. Without it, every client "
-        "may do everything."};
+        "may do everything, and the node stops if the cluster has ACLs, unless the value is "
+        "written empty."};
 
 inline constexpr Setting<Text> super_users{
     .key = "super.users",
