@@ -46,8 +46,6 @@ constexpr IgnoredSetting removed_rows[] = {
      "Kafka confirms a commit of offsets with these acknowledgements."},
     {"zookeeper.max.in.flight.requests", Type::int32, "10", Scope::read_only,
      "Kafka sends at most this many requests to ZooKeeper without a reply."},
-    {"zookeeper.set.acl", Type::boolean, "false", Scope::read_only,
-     "Kafka protects its znodes with ACLs. Only false is accepted."},
     {"zookeeper.ssl.client.enable", Type::boolean, "false", Scope::read_only,
      "Kafka connects to ZooKeeper with TLS. Only false is accepted."},
     {"zookeeper.sync.time.ms", Type::int32, "2000", Scope::read_only,

@@ -1,6 +1,7 @@
 #include "core/zookeeper_mode/first_contact.hpp"
 
 #include "core/base/text/parse.hpp"
+#include "core/trace/log.hpp"
 #include "core/zookeeper_mode/acl_znodes.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
@@ -9,6 +10,13 @@
 #include <utility>
 
 namespace glasslog::zookeeper::kafka {
+namespace {
+
+constexpr const char* login_advice =
+    "give this broker the login of the others, in the section Client of the JAAS file in "
+    "KAFKA_OPTS";
+
+}  // namespace
 
 std::string subject_of(const Ensemble& ensemble) {
     std::vector<std::string> servers;
@@ -29,12 +37,11 @@ FirstContact::FirstContact(const runtime::Runtime& runtime,
             "first, for example with glasslog zookeeper zoo.cfg, or correct zookeeper.connect",
             timeout));
     }));
+    session_.on_login_failure(gate_.wrap([this](std::string why) { fail(std::move(why)); }));
     session_.send_until_answered({exists("/")}, gate_.wrap([this](const Replies& root) {
         timer_.cancel();
         if (root.front().error == Error::sasl_required) {
-            return fail(
-                "the server requires SASL, which brokers do not support; remove that "
-                "requirement, and admit only brokers to ZooKeeper with a firewall");
+            return fail(fmt::format("the server requires SASL; {}", login_advice));
         }
         if (root.front().error == Error::no_node) return create_chroot();
         create_first_znodes();
@@ -76,9 +83,11 @@ void FirstContact::create_missing(BrokerSession& session,
                     if (made[at].error == Error::ok || made[at].error == Error::node_exists)
                         continue;
                     return fail(
-                        fmt::format("cannot create the znode {}: {}; check the ACL of its parent",
+                        fmt::format("cannot create the znode {}: {}; check the ACL of its parent, "
+                                    "or {}",
                                     missing[at].path,
-                                    name(made[at].error)));
+                                    name(made[at].error),
+                                    login_advice));
                 }
                 done();
             }));
@@ -88,19 +97,39 @@ void FirstContact::create_missing(BrokerSession& session,
 
 void FirstContact::create_first_znodes() {
     std::vector<Request> creations = first_znodes(runtime_.random.draw_uuid("uuid", "cluster"));
-    if (options_.controller.has_authorizer)
+    // A stranger must not be the first to create the folders of ACLs.
+    if (options_.controller.has_authorizer || options_.protects_znodes())
         std::ranges::move(first_acl_znodes(), std::back_inserter(creations));
-    create_missing(session_, std::move(creations), [this] {
-        session_.send_until_answered({get_data(paths::cluster_id)},
-                                     gate_.wrap([this](const Replies& read) {
-                                         if (const auto id = parse_cluster_id(read.front().data))
-                                             return done_(*id);
-                                         fail(fmt::format(
-                                             "cannot read the cluster id in the znode {}; restore "
-                                             "it from cluster.id in meta.properties",
-                                             paths::cluster_id));
-                                     }));
+    create_missing(session_, std::move(creations), [this] { protect_znodes(); });
+}
+
+void FirstContact::protect_znodes() {
+    if (!options_.protects_znodes()) return read_cluster_id();
+    const bool has_chroot = !options_.client.ensemble.chroot.empty();
+    protection_.emplace(session_, has_chroot, [this](Expected<std::size_t, std::string> changed) {
+        if (!changed) return fail(std::move(changed).error());
+        if (*changed > 0) {
+            trace::log(
+                runtime_.trace,
+                trace::LogLevel::info,
+                "broker",
+                fmt::format("protected {} open znodes; only clients with this broker's login "
+                            "can change them (zookeeper.set.acl)",
+                            *changed));
+        }
+        read_cluster_id();
     });
+}
+
+void FirstContact::read_cluster_id() {
+    auto read = [this](const Replies& replies) {
+        if (const auto id = parse_cluster_id(replies.front().data)) return done_(*id);
+        fail(
+            fmt::format("cannot read the cluster id in the znode {}; restore it from cluster.id in "
+                        "meta.properties",
+                        paths::cluster_id));
+    };
+    session_.send_until_answered({get_data(paths::cluster_id)}, gate_.wrap(std::move(read)));
 }
 
 void FirstContact::fail(std::string why) {

@@ -1,10 +1,11 @@
 #pragma once
 
-// FirstContact: creates the chroot and the persistent znodes that are missing, and reads the
-// cluster id. Several brokers may do this at the same time.
+// FirstContact: creates the chroot and the persistent znodes that are missing, protects those
+// that exist, and reads the cluster id. Several brokers may do this at the same time.
 
 #include "core/zookeeper_mode/options.hpp"
 #include "core/zookeeper_mode/session.hpp"
+#include "core/zookeeper_mode/znode_protection.hpp"
 
 namespace glasslog::zookeeper::kafka {
 
@@ -23,6 +24,8 @@ private:
     void create_chroot();
     void create_missing(BrokerSession& session, std::vector<Request> creations, runtime::Task done);
     void create_first_znodes();
+    void protect_znodes();
+    void read_cluster_id();
     void fail(std::string why);
 
     const runtime::Runtime& runtime_;
@@ -30,6 +33,7 @@ private:
     const ModeOptions& options_;
     Done done_;
     std::optional<BrokerSession> root_session_;  // without the chroot
+    std::optional<ZnodeProtection> protection_;
     runtime::Timer timer_;
     runtime::Gate gate_;
 };

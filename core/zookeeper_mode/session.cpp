@@ -40,13 +40,28 @@ BrokerSession::BrokerSession(const runtime::Runtime& runtime,
 void BrokerSession::open() {
     ClientListener listener;
     listener.on_event = gate_.wrap([this](const WatchEvent& event) { on_event_(event); });
+    listener.on_login_failed = gate_.wrap([this](const std::string& why) { report_login(why); });
     listener.on_state = gate_.wrap([this](SessionState state) {
+        if (state == SessionState::connected) {
+            login_failed_ = {};
+            is_login_reported_ = false;
+        }
         if (state != SessionState::expired) return;
         expired_ = std::move(client_);
         open();
         renewed_();
     });
     client_ = std::make_unique<Client>(runtime_, options_, std::move(listener));
+}
+
+void BrokerSession::report_login(const std::string& why) {
+    if (std::exchange(is_login_reported_, true)) return;
+    const std::string text = fmt::format(
+        "cannot log in: {}; the section Client of the JAAS file must name a user of the servers' "
+        "section Server, or -Dzookeeper.sasl.client=false in KAFKA_OPTS turns the login off",
+        why);
+    if (login_failed_) return std::exchange(login_failed_, {})(text);
+    trace::log(runtime_.trace, trace::LogLevel::error, "broker", "ZooKeeper: " + text);
 }
 
 void BrokerSession::send(std::vector<Request> requests, Done done) {
@@ -94,11 +109,12 @@ bool BrokerSession::note_denied_lists(const std::vector<Request>& requests,
         }
         is_denied = true;
         if (!denied_paths_.insert(path).second) continue;
-        trace::log(
-            runtime_.trace,
-            trace::LogLevel::error,
-            "broker",
-            fmt::format("cannot list the znode {}; waiting until its ACL allows this", path));
+        trace::log(runtime_.trace,
+                   trace::LogLevel::error,
+                   "broker",
+                   fmt::format("cannot list the znode {}; waiting until its ACL allows this{}",
+                               path,
+                               options_.login ? "" : "; this broker has no login for ZooKeeper"));
     }
     return is_denied;
 }

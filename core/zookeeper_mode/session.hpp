@@ -40,6 +40,11 @@ public:
     // Ends the session. Nothing is repeated or reported afterwards.
     void close(UniqueFunction<void()> done);
 
+    // `report` is called if the next login fails, instead of a line in the log.
+    void on_login_failure(UniqueFunction<void(std::string why)> report) {
+        login_failed_ = std::move(report);
+    }
+
     SessionId id() const { return client_->session(); }
 
 private:
@@ -51,6 +56,7 @@ private:
     };
 
     void open();
+    void report_login(const std::string& why);
     bool note_denied_lists(const std::vector<Request>& requests, const Replies& replies);
     void retry_later(Retries& retries, std::vector<Request> requests, Done done);
 
@@ -58,6 +64,8 @@ private:
     ClientOptions options_;
     Renewed renewed_;
     UniqueFunction<void(const WatchEvent&)> on_event_;
+    UniqueFunction<void(std::string)> login_failed_;
+    bool is_login_reported_ = false;  // since the last one that succeeded
     std::unique_ptr<Client> client_;
     std::unique_ptr<Client> expired_;  // still has to fail its requests
     Retries unanswered_{Duration::milliseconds(50)};

@@ -3,6 +3,7 @@
 #include "core/client/admin/access.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/zookeeper_mode/config_znodes.hpp"
+#include "core/zookeeper_mode/znode_protection.hpp"
 #include "core/zookeeper_mode/znodes.hpp"
 
 #include <fmt/format.h>
@@ -23,6 +24,13 @@ protocol::UserScramCredentialRecord credential_record(const client::SaltedPasswo
     record.iterations = password.iterations;
     metadata::derive_scram_keys(password.salted_password.view(), record);
     return record;
+}
+
+// A new znode gets the ACL of its folder, because the brokers can have another user than ours.
+Result<zookeeper::Reply> create_like_parent(Session& session, zookeeper::Request creation) {
+    const std::string parent = creation.path.substr(0, creation.path.rfind('/'));
+    creation.acl = TRY(session.call({.op = zookeeper::OpCode::get_acl, .path = parent})).acl;
+    return session.call(creation);
 }
 
 }  // namespace
@@ -52,19 +60,21 @@ Result<void> store_credential(Session& session,
     const auto password = client::salt_password(user, iterations, session.random());
     const kafka::ConfigEdit edit = kafka::edit_of(credential_record(password), {}).value();
     const std::string path = kafka::config_path(edit.entity);
-    const std::vector<zookeeper::Reply> replies =
-        TRY(session.call_all({zookeeper::create("/config", std::nullopt),
-                              zookeeper::create("/config/users", std::nullopt),
-                              zookeeper::create(kafka::paths::config_changes, std::nullopt),
-                              zookeeper::get_data(path)}));
+    std::vector<zookeeper::Request> requests;
+    for (const char* folder : {"/config", "/config/users", kafka::paths::config_changes}) {
+        requests.push_back(zookeeper::create(folder, std::nullopt));
+        if (session.has_login()) requests.back().acl = kafka::protecting_acl(folder);
+    }
+    requests.push_back(zookeeper::get_data(path));
+    const std::vector<zookeeper::Reply> replies = TRY(session.call_all(std::move(requests)));
     const zookeeper::Reply& stored = replies.back();
     metadata::ConfigValues values = kafka::parse_config(stored.data);
     values.insert_or_assign(edit.key, *edit.value);
     const std::string text = kafka::config_text(values);
-    TRY(session.call(stored.error == zookeeper::Error::ok
-                         ? zookeeper::set_data(path, text, stored.stat.version)
-                         : zookeeper::create(path, text)));
-    TRY(session.call(kafka::change_notification(edit.entity)));
+    TRY(stored.error == zookeeper::Error::ok
+            ? session.call(zookeeper::set_data(path, text, stored.stat.version))
+            : create_like_parent(session, zookeeper::create(path, text)));
+    TRY(create_like_parent(session, kafka::change_notification(edit.entity)));
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include "cli/admin/zk/session.hpp"
 
+#include "core/os/settings/java_options.hpp"
 #include "core/zookeeper/wire/codec.hpp"
 
 #include <fmt/format.h>
@@ -12,6 +13,10 @@ namespace {
 using zookeeper::Error;
 using zookeeper::OpCode;
 using zookeeper::SessionState;
+
+constexpr const char* jaas_advice =
+    "put a user of the server into the section Client of a JAAS file, and set "
+    "KAFKA_OPTS=-Djava.security.auth.login.config=FILE";
 
 bool is_creation(OpCode op) {
     return op == OpCode::create || op == OpCode::create_container || op == OpCode::create_ttl;
@@ -35,8 +40,9 @@ std::pair<const char*, const char*> words_for(OpCode op, Error error) {
          {"the parent of {} is ephemeral, and cannot have children", "use a persistent parent"}},
         {Error::no_auth,
          {"an ACL denies access to {}",
-          "authenticate with --digest USER:PASSWORD; create and delete need a permission on the "
-          "parent"}},
+          "authenticate with --digest USER:PASSWORD or a JAAS file in KAFKA_OPTS; create and "
+          "delete "
+          "need a permission on the parent"}},
         {Error::invalid_acl,
          {"the ACL for {} is invalid", "see 'glasslog zk create --help'; auth:: needs --digest"}},
         {Error::bad_arguments,
@@ -44,8 +50,7 @@ std::pair<const char*, const char*> words_for(OpCode op, Error error) {
         {Error::quota_exceeded, {"{} exceeds a quota", "see: glasslog zk ls -R /zookeeper/quota"}},
         {Error::unimplemented,
          {"the server does not support this request for {}", "use ZooKeeper 3.6 or later"}},
-        {Error::sasl_required,
-         {"the server requires SASL for {}", "use a client with SASL, such as zkCli.sh"}},
+        {Error::sasl_required, {"the server requires SASL for {}", jaas_advice}},
         {Error::connection_loss,
          {"the connection was lost during the request for {}",
           "a change may have been made; check before you repeat it"}}};
@@ -114,19 +119,32 @@ Result<void> Session::connect(zookeeper::ClientListener listener) {
         return Unexpected{unusable_input(ensemble.error())};
     }
     const runtime::Runtime chosen = TRY(runtime());
+    const auto login = os::read_zookeeper_login();
+    if (!login) return Unexpected{unusable_input(login.error())};
+    has_login_ = static_cast<bool>(*login);
+    listener.on_login_failed = [this](const std::string& why) { login_failure_ = why; };
     blocker_.emplace();
     node_.on_terminate([this] { is_interrupted_ = true; });
     client_.emplace(
         chosen,
         zookeeper::ClientOptions{.ensemble = *ensemble,
                                  .session_timeout = Duration::milliseconds(flags_.timeout_ms),
-                                 .digest_credentials = flags_.digests},
+                                 .digest_credentials = flags_.digests,
+                                 .login = *login},
         std::move(listener));
     node_.run_until(
-        [this] { return is_interrupted_ || client_->state() != SessionState::connecting; },
+        [this] {
+            return is_interrupted_ || login_failure_ ||
+                   client_->state() != SessionState::connecting;
+        },
         Duration::milliseconds(flags_.timeout_ms));
     if (is_interrupted_) return Unexpected{interruption()};
     if (client_->state() == SessionState::connected) return {};
+    if (login_failure_) {
+        return Unexpected{
+            Failure{.what = fmt::format("cannot log in at {}: {}", flags_.servers, *login_failure_),
+                    .advice = jaas_advice}};
+    }
     const std::string& cause = client_->last_failure();
     return Unexpected{Failure{
         .what = fmt::format("no session with {} within {} ms{}",

@@ -62,6 +62,9 @@ public:
 
     const zookeeper::Client& client() const { return *client_; }
 
+    // True if the JAAS file has a login for ZooKeeper. Requires connect().
+    bool has_login() const { return has_login_; }
+
     runtime::Random& random() { return node_.runtimes().front().random; }
 
 private:
@@ -74,6 +77,8 @@ private:
     std::optional<os::TlsContext> tls_context_;
     std::optional<os::TlsTransport> tls_;
     std::optional<zookeeper::Client> client_;
+    std::optional<std::string> login_failure_;
+    bool has_login_ = false;
     bool is_interrupted_ = false;
 };
 

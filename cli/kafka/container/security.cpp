@@ -9,6 +9,7 @@
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/replication.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/config/values.hpp"
 #include "core/os/process.hpp"
 #include "core/os/security/jaas.hpp"
@@ -206,22 +207,10 @@ void add_scram_users(const std::vector<Login>& clients, const Login* own, Plan& 
     }
 }
 
-}  // namespace
-
-Expected<void, InputError> add_stores(Environment& environment, Plan& plan) {
-    const auto protocols = listener_protocols(plan);
-    if (std::ranges::none_of(protocols,
-                             [](const auto& one) { return one.second.ends_with("SSL"); }))
-        return {};
-    TRY(add_named_secrets(environment, plan));
-    add_client_auth(environment, plan);
-    return add_bitnami_stores(environment, plan);
-}
-
 // Only Bitnami's image has users in variables. Beside a JAAS file, they only serve SCRAM. Its
 // defaults are known to everybody, so one stray variable in a file for another image must not bring
 // them in.
-Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
+Expected<void, InputError> add_kafka_logins(Environment& environment, Plan& plan) {
     auto protocols = listener_protocols(plan);
     std::erase_if(protocols, [](const auto& one) { return !one.second.starts_with("SASL"); });
     const bool has_passwords = environment.has_secret("KAFKA_CLIENT_PASSWORDS");
@@ -260,6 +249,44 @@ Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
     if (needs_users)
         add_scram_users(logins.of_clients, needs_own ? &logins.of_brokers : nullptr, plan);
     return {};
+}
+
+// Bitnami's image prefers a mounted JAAS file to these variables.
+Expected<void, InputError> add_zookeeper_login(Environment& environment, Plan& plan) {
+    if (!plan.settings.contains(settings::zookeeper_connect.key)) return {};
+    const std::string user = TRY(environment.take_secret("KAFKA_ZOOKEEPER_USER"));
+    const std::string password = TRY(environment.take_secret("KAFKA_ZOOKEEPER_PASSWORD"));
+    if (os::environment("KAFKA_ZOOKEEPER_PROTOCOL") != "SASL") return {};
+    plan.jaas_file = bitnami_file("kafka_jaas.conf");
+    if (!plan.jaas_file.empty() || !os::jaas_file_path().empty()) return {};
+    if (user.empty() || password.empty()) {
+        return Unexpected{InputError{"KAFKA_ZOOKEEPER_PROTOCOL",
+                                     "SASL needs a login",
+                                     {},
+                                     "set KAFKA_ZOOKEEPER_USER and KAFKA_ZOOKEEPER_PASSWORD"}};
+    }
+    const os::LoginModule module{"org.apache.zookeeper.server.auth.DigestLoginModule",
+                                 {{"username", user}, {"password", password}}};
+    plan.jaas_file = "jaas.conf";
+    plan.files[plan.jaas_file] = fmt::format("Client {{ {} }};\n", module.text());
+    return {};
+}
+
+}  // namespace
+
+Expected<void, InputError> add_stores(Environment& environment, Plan& plan) {
+    const auto protocols = listener_protocols(plan);
+    if (std::ranges::none_of(protocols,
+                             [](const auto& one) { return one.second.ends_with("SSL"); }))
+        return {};
+    TRY(add_named_secrets(environment, plan));
+    add_client_auth(environment, plan);
+    return add_bitnami_stores(environment, plan);
+}
+
+Expected<void, InputError> add_logins(Environment& environment, Plan& plan) {
+    TRY(add_kafka_logins(environment, plan));
+    return add_zookeeper_login(environment, plan);
 }
 
 }  // namespace glasslog::cli::container

@@ -1,13 +1,14 @@
 #include "cli/node/broker/node_security.hpp"
 
 #include "cli/common/name_rules.hpp"
-#include "core/base/text/ip_address.hpp"
+#include "cli/node/broker/local_listeners.hpp"
 #include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/security.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/config/catalogue.hpp"
 #include "core/config/settings/security.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
 #include "core/os/machine.hpp"
 #include "core/os/settings/java_options.hpp"
@@ -75,10 +76,16 @@ Expected<os::Dialing, InputError> read_dialing(const broker::Config& config,
     return dialing;
 }
 
-bool is_only_local(const std::string& host) {
-    const auto address = parse_ip_address(host);
-    return host == "localhost" || is_same_address(host, "::1") ||
-           (address && address->size() == 4 && address->front() == 127);
+Expected<void, InputError> add_zookeeper_login(broker::Config& config, const std::string& where) {
+    config.zookeeper->login = TRY(os::read_zookeeper_login());
+    if (config.zookeeper->login) os::forbid_core_dumps();
+    if (config.zookeeper->login || !config.get(settings::zookeeper_set_acl)) return {};
+    return Unexpected{
+        InputError{where,
+                   "zookeeper.set.acl needs a login, or the znodes would have no owner",
+                   {},
+                   "name a JAAS file with a section Client in KAFKA_OPTS: "
+                   "-Djava.security.auth.login.config=FILE"}};
 }
 
 bool needs_login(const broker::Config& config, const std::string& listener) {
@@ -108,6 +115,7 @@ bool has_credential(const metadata::Image& image, const runtime::Credentials& ow
 Expected<NodeSecurity, InputError> read_node_security(broker::Config& config,
                                                       const std::string& where) {
     TRY(os::add_jaas_file_to_node(config));
+    if (config.zookeeper) TRY(add_zookeeper_login(config, where));
     NodeSecurity node{TRY(os::NodeTls::read(config, where))};
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const broker::ListenerAddress& listener : *group) {
@@ -149,7 +157,7 @@ Expected<void, InputError> check_requires_logins(const broker::Config& config,
     for (const auto* group : {&config.listeners, &config.quorum.listeners}) {
         for (const broker::ListenerAddress& listener : *group) {
             const auto& [name, endpoint] = listener.bind;
-            if (is_only_local(endpoint.host) || needs_login(config, name) ||
+            if (is_loopback_host(endpoint.host) || needs_login(config, name) ||
                 std::ranges::count(split_list(names, ','), name) > 0)
                 continue;
             return Unexpected{InputError{
@@ -206,8 +214,8 @@ metadata::MetadataFeed security_warnings(const broker::Config& config,
                                "ssl.endpoint.identification.algorithm",
                                listener));
     }
-    return [own, &sink, ignores_acls = !config.security.authorizer](
-               const metadata::ImagePtr& image) mutable {
+    bool ignores_acls = !config.security.authorizer && !broker::is_authorizer_undecided(config);
+    return [own, &sink, ignores_acls](const metadata::ImagePtr& image) mutable {
         const auto warn = [&sink](std::string text) {
             trace::log(sink, trace::LogLevel::warning, "broker", std::move(text));
         };

@@ -3,6 +3,7 @@
 #include "core/base/text/letter_case.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/process.hpp"
+#include "core/os/security/digest_login.hpp"
 #include "core/os/security/sha1.hpp"
 #include "core/zookeeper/keys.hpp"
 
@@ -158,9 +159,8 @@ Expected<ZooKeeperSecurity, InputError> load_security(zookeeper::Config& config,
     how.digest = os::sha1_base64;
     how.requires_sasl |= TRY(settings.requires_sasl());
     if (auto users = TRY(settings.sasl_users())) {
-        // All of ZooKeeper's clients use these two names.
         security.sasl = std::make_unique<os::SaslServer>(
-            os::SaslConfig{"zookeeper", "zk-sasl-md5", std::move(*users)});
+            os::SaslConfig{os::zookeeper_service, os::zookeeper_realm, std::move(*users)});
         how.begin_sasl = [&sasl = *security.sasl] {
             return sasl.begin(os::SaslMechanism::digest_md5);
         };

@@ -15,6 +15,7 @@
 #include "core/config/values.hpp"
 #include "core/coordinator/group/machine/options.hpp"
 #include "core/coordinator/transaction/machine/options.hpp"
+#include "core/protocol/sasl.hpp"
 #include "core/raft/options.hpp"
 #include "core/runtime/transport.hpp"
 
@@ -66,6 +67,7 @@ struct ZookeeperConfig {
     std::string chroot;
     Duration session_timeout;
     Duration connection_timeout;
+    protocol::SaslLogin login = {};  // filled in by cli/node/broker/node_security
 };
 
 struct Config {

@@ -1,5 +1,6 @@
 #include "core/broker/config/node_options.hpp"
 
+#include "core/broker/config/security.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/internal.hpp"
 #include "core/config/settings/logs.hpp"
@@ -7,6 +8,7 @@
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "core/metadata/image/features.hpp"
+#include "core/zookeeper_mode/znode_protection.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -162,6 +164,11 @@ zookeeper::kafka::ModeOptions zookeeper_options(const Config& config, const Brok
     zookeeper::kafka::ModeOptions options;
     options.client.ensemble = {mode.servers, mode.chroot};
     options.client.session_timeout = mode.session_timeout;
+    options.client.login = mode.login;
+    const std::string* const sets_acl = config.find(settings::zookeeper_set_acl);
+    if (mode.login && (sets_acl == nullptr || *sets_acl != "false"))
+        options.client.acl_for = zookeeper::kafka::protecting_acl;
+    options.looks_for_acls = is_authorizer_undecided(config);
     options.connection_timeout = mode.connection_timeout;
     // A new leader of the ensemble begins the timeout of the last session again.
     options.registration_timeout =

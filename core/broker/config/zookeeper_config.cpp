@@ -32,15 +32,12 @@ Expected<void, InputError> check_combination(const std::string& where, const Con
             {},
             "remove one of them; to move a cluster to KRaft, see docs/explanation/zookeeper.md"}};
     }
-    for (const char* key : {"zookeeper.set.acl", "zookeeper.ssl.client.enable"}) {
-        if (normal_name(value_or(config, key)) != "TRUE") continue;
-        return Unexpected{InputError{
-            where,
-            fmt::format("{} is not supported, so the znodes would not be protected", key),
-            {},
-            "remove the setting, and admit only brokers to ZooKeeper with a firewall"}};
-    }
-    return {};
+    if (normal_name(value_or(config, "zookeeper.ssl.client.enable")) != "TRUE") return {};
+    return Unexpected{InputError{
+        where,
+        "zookeeper.ssl.client.enable is not supported, so the connections would not be encrypted",
+        {},
+        "remove the setting, and keep brokers and ZooKeeper in a private network"}};
 }
 
 bool is_this_machine(const std::string& host) {

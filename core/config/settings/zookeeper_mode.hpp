@@ -32,6 +32,16 @@ inline constexpr Setting<Duration> zookeeper_connection_timeout{
     .scope = Scope::file_only,
     .about = "The broker does not start if no server of the ensemble responds within this time."};
 
+inline constexpr Setting<bool> zookeeper_set_acl{
+    .key = "zookeeper.set.acl",
+    .default_note = "true if the broker has a login",
+    .scope = Scope::file_only,
+    .about =
+        "Protects the cluster's znodes, also existing ones: only the broker's user may change "
+        "them, "
+        "or read those with passwords. All brokers need the same login, in the section Client of "
+        "their JAAS file."};
+
 inline constexpr Setting<bool> broker_id_generation_enable{
     .key = "broker.id.generation.enable",
     .default_value = true,

@@ -1,17 +1,13 @@
 #include "core/os/security/sasl_server.hpp"
 
-#include "core/base/text/parse.hpp"
+#include "core/os/security/digest_token.hpp"
 
-#include <algorithm>
 #include <gsasl.h>
 
 namespace glasslog::os {
 namespace {
 
 using SaslSession = std::unique_ptr<Gsasl_session, void (*)(Gsasl_session*)>;
-
-// The limit of RFC 2831, section 2.1.2.
-constexpr std::size_t token_bytes_max = 4096;
 
 const char* mechanism_name(SaslMechanism mechanism) {
     switch (mechanism) {
@@ -39,36 +35,9 @@ int provide(Gsasl* library, Gsasl_session* session, Gsasl_property property) {
     return gsasl_property_set(session, property, user->second.c_str());
 }
 
-// GNU SASL 2.2 dereferences a null pointer if a response has no realm. So it gets only tokens that
-// are written here, name="value",…, and that have our realm. A value cannot contain a comma.
-Expected<std::string, std::string> checked_digest_token(std::string_view token,
-                                                        std::string_view realm) {
-    if (token.empty()) return std::string();
-    const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || c == '-'; };
-    const auto is_special = [](char c) { return c == '"' || c == '\\' || c == '\0'; };
-    std::vector<std::string> directives;
-    bool has_realm = false;
-    for (const std::string_view directive : split_list(token, ',')) {
-        const std::size_t equals = directive.find('=');
-        if (equals == directive.npos) return Unexpected{"the token is malformed"};
-        const std::string_view name = trim(directive.substr(0, equals));
-        std::string_view value = trim(directive.substr(equals + 1));
-        if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"'))
-            value = value.substr(1, value.size() - 2);
-        if (name.empty() || !std::ranges::all_of(name, is_letter) ||
-            std::ranges::any_of(value, is_special))
-            return Unexpected{"the token is malformed"};
-        has_realm |= name == "realm" && value == realm;
-        directives.push_back(fmt::format("{}=\"{}\"", name, value));
-    }
-    if (!has_realm) return Unexpected{fmt::format("the token lacks the realm {}", realm)};
-    return fmt::format("{}", fmt::join(directives, ","));
-}
-
 Expected<protocol::SaslStep, std::string> sasl_step(Gsasl_session* session,
                                                     std::string_view received,
                                                     const SaslConfig& config) {
-    if (received.size() > token_bytes_max) return Unexpected{"the token is too long"};
     const std::string token = TRY(checked_digest_token(received, config.realm));
     char* output = nullptr;
     std::size_t size = 0;

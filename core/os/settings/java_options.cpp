@@ -8,6 +8,7 @@
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/security.hpp"
 #include "core/os/process.hpp"
+#include "core/os/security/digest_login.hpp"
 #include "core/os/security/jaas.hpp"
 
 #include <algorithm>
@@ -20,8 +21,7 @@ constexpr std::size_t jaas_bytes_max = 1U << 20;
 using LoginModules = std::vector<LoginModule>;
 
 // Empty if no file is named.
-Expected<JaasSections, InputError> read_jaas_file() {
-    const std::string path = jaas_file_path();
+Expected<JaasSections, InputError> read_jaas_file(const std::string& path = jaas_file_path()) {
     if (path.empty()) return JaasSections();
     const auto bytes = read_file(path, jaas_bytes_max);
     if (bytes) return parse_jaas(as_text(bytes->view()), path);
@@ -118,6 +118,29 @@ Expected<void, InputError> add_jaas_file_to_client(broker::Properties& settings)
     const LoginModules& modules = sections["KafkaClient"];
     if (!modules.empty()) settings[settings::sasl_jaas_config.key] = modules.front().text();
     return {};
+}
+
+// The first two variables are those of zkCli.sh.
+Expected<protocol::SaslLogin, InputError> read_zookeeper_login() {
+    broker::Properties java =
+        java_properties({"JVMFLAGS", "CLIENT_JVMFLAGS", "KAFKA_OPTS", "EXTRA_ARGS"});
+    if (in_lower_case(java["zookeeper.sasl.client"]) == "false") return protocol::SaslLogin();
+    const std::string path = java[jaas_file_property];
+    const std::string chosen = java["zookeeper.sasl.clientconfig"];
+    const std::string name = chosen.empty() ? "Client" : chosen;
+    JaasSections sections = TRY(read_jaas_file(path));
+    if (sections[name].empty() && chosen.empty()) return protocol::SaslLogin();
+    // ZooKeeper takes them from a module of any class.
+    for (LoginModule& one : sections[name]) {
+        if (one.options.contains("username") && one.options.contains("password"))
+            return zookeeper_digest_login(one.options["username"], Secret(one.options["password"]));
+    }
+    return Unexpected{
+        InputError{path.empty() ? "zookeeper.sasl.clientconfig" : path,
+                   fmt::format("the section {} has no username and password for ZooKeeper", name),
+                   {},
+                   "the only mechanism is DIGEST-MD5; to connect without a login, add "
+                   "-Dzookeeper.sasl.client=false to KAFKA_OPTS"}};
 }
 
 }  // namespace glasslog::os

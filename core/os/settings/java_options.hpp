@@ -25,4 +25,8 @@ Expected<void, InputError> add_jaas_file_to_node(broker::Config& config);
 // Does the same for the settings of a client, with the section KafkaClient.
 Expected<void, InputError> add_jaas_file_to_client(broker::Properties& settings);
 
+// Returns the login at ZooKeeper, from the section Client of the JAAS file. It is empty if there is
+// none, or with -Dzookeeper.sasl.client=false. Blocks while it reads that file.
+Expected<protocol::SaslLogin, InputError> read_zookeeper_login();
+
 }  // namespace glasslog::os

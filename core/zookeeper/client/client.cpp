@@ -78,6 +78,7 @@ public:
         if (has_ended()) return fail(std::move(call), Error::session_expired);
         if (queued_.size() >= options_.queued_count_max)
             return fail(std::move(call), Error::throttled);
+        if (options_.acl_for) choose_acl(call.request);
         add_chroot(call.request);
         queued_.push_back(std::move(call));
         send_queued();
@@ -148,27 +149,34 @@ private:
                               if (chunk->empty()) return lose_connection("closed by the server");
                               last_received_ = now();
                               frames_.append(std::move(*chunk));
-                              if (!receive_frames()) return lose_connection("invalid reply");
+                              if (const auto received = receive_frames(); !received)
+                                  return lose_connection(received.error().c_str());
                               send_queued();
                               read();
                           }));
     }
 
-    // False if the connection cannot be used any longer.
-    bool receive_frames() {
+    // The error says why the connection cannot be used any longer.
+    Expected<void, std::string> receive_frames() {
         while (true) {
             const auto next = frames_.next();
+            if (std::holds_alternative<rpc::FrameBuffer::NeedsMore>(next)) return {};
             const Bytes* const frame = std::get_if<Bytes>(&next);
-            if (frame == nullptr) return std::holds_alternative<rpc::FrameBuffer::NeedsMore>(next);
+            if (frame != nullptr && login_) {
+                TRY(receive_login(frame->view()));
+                continue;
+            }
             const bool is_first = state == SessionState::connecting;
-            if (!(is_first ? receive_session(frame->view()) : receive_reply(frame->view())))
-                return false;
+            if (frame == nullptr ||
+                !(is_first ? receive_session(frame->view()) : receive_reply(frame->view())))
+                return Unexpected{"invalid reply"};
         }
     }
 
     void drop_connection() {
         connection_gate_.close();
         timer_.cancel();
+        login_ = {};
         // The connection is destroyed later, because its callback may be running.
         runtime_.executor.post([connection = std::move(connection_)] {});
         frames_ = rpc::FrameBuffer(options_.reply_bytes_max);
@@ -246,6 +254,45 @@ private:
         id = response->session;
         password_ = response->password;
         timeout = Duration::milliseconds(response->timeout_ms);
+        if (options_.login) {
+            login_ = options_.login();
+            return continue_login("").has_value();
+        }
+        begin_requests();
+        return true;
+    }
+
+    // Nothing else is sent until the login has succeeded. A client that went on without it would
+    // take znodes that it may not read for lost, and create others that anybody can change.
+    Expected<void, std::string> receive_login(ByteView frame) {
+        const auto reply = decode_reply(frame, OpCode::sasl);
+        if (!reply) return Unexpected{"invalid reply"};
+        if (reply->error != Error::ok) return fail_login("invalid user name or password");
+        if (reply->data.value_or("").empty()) return fail_login("the server has no users for SASL");
+        return continue_login(*reply->data);
+    }
+
+    Expected<void, std::string> continue_login(std::string_view token) {
+        auto step = login_(token);
+        if (!step) return fail_login(step.error());
+        if (step->user) {
+            login_ = {};
+            begin_requests();
+            return {};
+        }
+        const Request request{.op = OpCode::sasl, .xid = next_xid(), .data = step->token};
+        write({request.xid, request.op}, encode(request));
+        return {};
+    }
+
+    Unexpected<std::string> fail_login(const std::string& why) {
+        runtime_.executor.post(gate_.wrap([listener = listener_, why] {
+            if (listener->on_login_failed) listener->on_login_failed(why);
+        }));
+        return {"cannot log in: " + why};
+    }
+
+    void begin_requests() {
         failure_count_ = 0;
         backoff_ = backoff_min;
         enter(SessionState::connected);
@@ -257,7 +304,6 @@ private:
             transmit({{.op = OpCode::auth, .data = credentials, .texts = {"digest"}}, {}});
         restore_watches();
         keep_alive();
-        return true;
     }
 
     void enter(SessionState next) {
@@ -285,9 +331,11 @@ private:
         }
     }
 
+    std::int32_t next_xid() { return last_xid_ = last_xid_ % (INT32_MAX - 1) + 1; }
+
     void transmit(Call call) {
-        last_xid_ = last_xid_ % (INT32_MAX - 1) + 1;
-        call.request.xid = call.request.op == OpCode::auth ? auth_xid : last_xid_;
+        const std::int32_t xid = next_xid();
+        call.request.xid = call.request.op == OpCode::auth ? auth_xid : xid;
         write({call.request.xid, call.request.op}, encode(call.request));
         if (call.request.op != OpCode::auth || call.done) in_flight_.push_back(std::move(call));
     }
@@ -334,6 +382,13 @@ private:
             for (Call& call : std::exchange(*calls, {}))
                 fail(std::move(call), error);
         }
+    }
+
+    void choose_acl(Request& request) const {
+        if (request.acl && request.op != OpCode::set_acl)
+            request.acl = options_.acl_for(request.path);
+        for (Request& part : request.parts)
+            choose_acl(part);
     }
 
     void add_chroot(Request& request) const {
@@ -417,6 +472,7 @@ private:
     Duration backoff_ = backoff_min;
     std::unique_ptr<runtime::Connection> connection_;
     rpc::FrameBuffer frames_;
+    protocol::SaslExchange login_;  // set while the connection logs in
     Instant last_sent_;
     Instant last_received_;
     runtime::Timer timer_;

@@ -1,7 +1,8 @@
 #pragma once
 
 // Client: one ZooKeeper session, with any ensemble. It connects to one server after another until
-// one accepts the session, sends pings, and sets its watches again after a reconnection.
+// one accepts the session and the login, sends pings, and sets its watches again after a
+// reconnection.
 //
 //   connecting <──> connected ──> closed
 //        └──> expired                         A new session needs a new Client.
@@ -9,6 +10,7 @@
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/unique_function.hpp"
+#include "core/protocol/sasl.hpp"
 #include "core/runtime/runtime.hpp"
 #include "core/zookeeper/wire/messages.hpp"
 
@@ -29,6 +31,9 @@ struct ClientOptions {
     Ensemble ensemble;
     Duration session_timeout = Duration::seconds(18);  // the server may change it
     std::vector<std::string> digest_credentials;       // "user:password"
+    protocol::SaslLogin login = {};                    // empty: no SASL
+    // If set, gives each new znode its ACL. The path is relative to the chroot.
+    std::function<std::vector<Acl>(std::string_view path)> acl_for = {};
     std::size_t in_flight_count_max = 1'000;
     std::size_t queued_count_max = 1'000'000;  // further requests fail with Error::throttled
     std::size_t reply_bytes_max = 64U << 20;
@@ -41,6 +46,8 @@ const char* name(SessionState state);
 struct ClientListener {
     UniqueFunction<void(SessionState)> on_state;
     UniqueFunction<void(const WatchEvent&)> on_event;
+    // The client remains in the state connecting, and tries again.
+    UniqueFunction<void(const std::string& why)> on_login_failed = {};
 };
 
 // Replies, events and states are reported in the order in which the server sent them, never inside

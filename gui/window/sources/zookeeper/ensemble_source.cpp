@@ -2,6 +2,7 @@
 
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
+#include "core/os/settings/java_options.hpp"
 #include "core/timeline/snapshot/zookeeper_picture.hpp"
 #include "core/zookeeper/client/client.hpp"
 #include "core/zookeeper/client/four_letter_query.hpp"
@@ -85,8 +86,11 @@ void EnsembleSource::open_session() {
         if (event.type == zookeeper::EventType::deleted) return observer_.see_deletion(event.path);
         read_znode(event.path, Discovery::watch);
     };
+    // Without a usable login, the window shows what everybody may read.
+    const auto login = os::read_zookeeper_login();
     const zookeeper::ClientOptions options{.ensemble = {ensemble_.servers, ""},
-                                           .session_timeout = Duration::seconds(6)};
+                                           .session_timeout = Duration::seconds(6),
+                                           .login = login ? *login : protocol::SaslLogin()};
     client_ = std::make_unique<zookeeper::Client>(runtime_, options, std::move(listener));
     connected_ = clock_.now();
 }

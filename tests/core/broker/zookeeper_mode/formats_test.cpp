@@ -208,7 +208,7 @@ TEST(ZookeeperConfigTest, ReadsTheAddressOfAnOldFile) {
 }
 
 TEST(ZookeeperConfigTest, RejectsSettingsOfKraftAndMissingProtections) {
-    for (const char* key : {"controller.quorum.voters", "zookeeper.set.acl"}) {
+    for (const char* key : {"controller.quorum.voters", "zookeeper.ssl.client.enable"}) {
         const auto config = broker::config_from({{"zookeeper.connect", "a"}, {key, "true"}}, "old");
 
         ASSERT_FALSE(config.has_value());
