@@ -19,7 +19,7 @@ namespace glasslog::gui {
 
 // A record, a change of the metadata, a value or a command.
 struct CardTile {
-    enum class Form : std::uint8_t { original, copy, awaited, lost, rejected };
+    enum class Form : std::uint8_t { original, copy, uncommitted, awaited, lost, rejected };
 
     Phrase text;
     Phrase kind = {};  // in small letters above the text

@@ -17,11 +17,20 @@ struct VoterHistory {
     std::deque<kinds::MetadataStored> changes;
     std::deque<kinds::MetadataStored> lost;  // these were committed
     Offset synced{0};
+    Offset committed{0};  // as far as this controller knows
     LeaderEpoch vote_epoch = no_leader_epoch;
     NodeId voted = no_node;
+    std::size_t winning_votes = 0;           // those that it had when it last became the leader
     bool has_led = false;                    // since its start
     LeaderEpoch asked_in = no_leader_epoch;  // the last epoch in which it has missed its leader
 };
+
+bool has_change(const VoterHistory& voter, const kinds::MetadataStored& change) {
+    return std::ranges::any_of(voter.changes, [&](const kinds::MetadataStored& own) {
+        return own.offset == change.offset && own.topic == change.topic &&
+               own.leader_count == change.leader_count && own.leader == change.leader;
+    });
+}
 
 // A single broker leads everything, so its leaderships get no tiles.
 std::vector<CardTile> tiles_of_change(const Facts& facts,
@@ -63,6 +72,8 @@ public:
 
 private:
     void reopen(VoterHistory& voter, Offset end) const;
+    std::size_t votes_for(NodeId candidate, LeaderEpoch epoch) const;
+    bool is_committed(const kinds::MetadataStored& change) const;
     std::vector<Caption> role_of(const Facts& facts, const NodeFacts& node) const;
     void add_log(const Facts& facts, const StageModel& model, NodeCard& card) const;
 
@@ -88,6 +99,7 @@ bool QuorumAnnotator::see(const Facts& facts, Origin at, const trace::AnyKind& k
         [&](const kinds::MetadataStored& k) {
             if (is_internal_topic(k.topic)) return;
             std::erase_if(voter.lost, [&](const auto& old) { return old.topic == k.topic; });
+            voter.committed = std::min(voter.committed, k.offset);
             if (voter.changes.size() == tiles_max) voter.changes.pop_front();
             voter.changes.push_back(k);
         },
@@ -103,9 +115,14 @@ bool QuorumAnnotator::see(const Facts& facts, Origin at, const trace::AnyKind& k
         },
         [&](const kinds::QuorumRoleChanged& k) {
             if (k.role == trace::QuorumRole::prospective) voter.asked_in = k.epoch;
-            if (k.role == trace::QuorumRole::leader) voter.has_led = true;
+            if (k.role != trace::QuorumRole::leader) return;
+            voter.has_led = true;
+            voter.winning_votes = votes_for(at.node, k.epoch);
         },
-        [&](const kinds::QuorumCommitted& k) { committed_ = std::max(committed_, k.to); },
+        [&](const kinds::QuorumCommitted& k) {
+            voter.committed = std::max(voter.committed, k.to);
+            committed_ = std::max(committed_, k.to);
+        },
         [&](const kinds::QuorumVoteAnswered& k) {
             if (k.is_pre_vote || !k.is_granted) return;
             voter.vote_epoch = k.epoch;
@@ -114,25 +131,39 @@ bool QuorumAnnotator::see(const Facts& facts, Origin at, const trace::AnyKind& k
     return true;
 }
 
+// A candidate votes for itself.
+std::size_t QuorumAnnotator::votes_for(NodeId candidate, LeaderEpoch epoch) const {
+    return std::size_t(std::ranges::count_if(voters_, [&](const auto& entry) {
+        const auto& [id, voter] = entry;
+        return id == candidate || (voter.vote_epoch == epoch && voter.voted == candidate);
+    }));
+}
+
+// The offset alone does not tell, because a newer leader may have committed another change there.
+bool QuorumAnnotator::is_committed(const kinds::MetadataStored& change) const {
+    return std::ranges::any_of(voters_, [&](const auto& entry) {
+        return change.offset < entry.second.committed && has_change(entry.second, change);
+    });
+}
+
 std::vector<Caption> QuorumAnnotator::role_of(const Facts& facts, const NodeFacts& node) const {
     using enum trace::QuorumRole;
     const trace::QuorumPicture& quorum = node.quorum;
-    const auto vote_count = 1 + std::ranges::count_if(voters_, [&](const auto& entry) {
-                                return quorum.role != prospective && entry.first != node.node.id &&
-                                       entry.second.vote_epoch == quorum.epoch &&
-                                       entry.second.voted == node.node.id;
-                            });
-    const Caption votes{phrase("%1 of %2 votes", vote_count, voters_.size()), Tone::muted};
+    const VoterHistory& voter = voters_.at(node.node.id);
     if (quorum.role == leader) {
         const Caption active{phrase("active"), Tone::accent, Icon::bolt};
-        const Caption won{phrase("won with %1 votes", vote_count), Tone::muted};
-        return voters_.size() == 1 ? std::vector{active} : std::vector{active, won};
+        // Controllers that have joined since the election would make its result look too small.
+        if (voters_.size() == 1 || 2 * voter.winning_votes <= voters_.size()) return {active};
+        return {active, {phrase("won with %1 votes", voter.winning_votes), Tone::muted}};
     }
-    if (quorum.role.is_one_of(prospective, candidate))
-        return {{phrase("asks for votes"), Tone::warning, Icon::question}, votes};
+    if (quorum.role.is_one_of(prospective, candidate)) {
+        const std::size_t count =
+            quorum.role == prospective ? 1 : votes_for(node.node.id, quorum.epoch);
+        return {{phrase("asks for votes"), Tone::warning, Icon::question},
+                {phrase("%1 of %2 votes", count, voters_.size()), Tone::muted}};
+    }
     if (quorum.role.is_one_of(resigned, unattached))
         return {{phrase("has no majority"), Tone::warning, Icon::warning}};
-    const VoterHistory& voter = voters_.at(node.node.id);
     const Caption standby = voter.has_led ? Caption{phrase("no longer active"), Tone::warning}
                                           : Caption{phrase("in reserve"), Tone::muted};
     if (voter.asked_in == quorum.epoch && !facts.has_cut_link(node.node.id))
@@ -160,16 +191,18 @@ void QuorumAnnotator::add_log(const Facts& facts, const StageModel& model, NodeC
     if (!voter.lost.empty()) card.title = {phrase("metadata lost"), Tone::harm};
     for (const kinds::MetadataStored& change : voter.lost)
         add(change, lost, false);
+    const CardTile::Form held = facts.is_controller(card.node.id) ? original : copy;
     for (const kinds::MetadataStored& change : voter.changes)
-        add(change,
-            facts.is_controller(card.node.id) ? original : copy,
-            change.offset < voter.synced);
-    const auto active = std::ranges::find_if(voters_, [&](const auto& entry) {
-        return facts.is_controller(entry.first);
+        add(change, is_committed(change) ? held : uncommitted, change.offset < voter.synced);
+    if (!card.node.is_up() || !facts.has_cut_link(card.node.id)) return;
+
+    // A leader that is cut off still believes in its role, so the commit point tells who is ahead.
+    const auto ahead = std::ranges::max_element(voters_, {}, [](const auto& entry) {
+        return entry.second.committed;
     });
-    if (active == voters_.end() || !card.node.is_up() || !facts.has_cut_link(card.node.id)) return;
-    for (const kinds::MetadataStored& change : active->second.changes) {
-        if (change.offset <= newest) continue;
+    for (const kinds::MetadataStored& change : ahead->second.changes) {
+        if (change.offset < voter.committed || !is_committed(change) || has_change(voter, change))
+            continue;
         add(change, awaited, false);
         card.title = {phrase("metadata, incomplete"), Tone::warning};
     }

@@ -107,6 +107,7 @@ std::string spoken_state(const Canvas& canvas, const NodeCard& card) {
         if (tile.form == CardTile::Form::awaited) continue;
         const std::string kind = words(canvas, tile.kind);
         parts.push_back((kind.empty() ? kind : kind + " ") + words(canvas, tile.text));
+        if (tile.form == CardTile::Form::uncommitted) parts.push_back(canvas.tr("not committed"));
     }
     std::erase(parts, "");
     return join(parts, ", ");
@@ -162,6 +163,10 @@ void draw_card_tile(const Canvas& canvas, Box box, const CardTile& tile, int pix
     if (tile.form == lost || tile.form == rejected) {
         const Dash dash = tile.form == lost ? Dash::dashed : Dash::solid;
         scene.rectangle(box.grown(-1), {Color::harm, 2, dash, Fill::solid, Color::harm_pale, 8});
+    } else if (tile.form == uncommitted) {
+        letters.color = Color::text_soft;
+        scene.rectangle(box.grown(-1),
+                        {Color::text_soft, 2, Dash::dashed, Fill::solid, Color::card, 8});
     } else {
         letters = draw_tile(scene,
                             box,

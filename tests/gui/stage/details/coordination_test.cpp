@@ -35,6 +35,40 @@ TEST(CoordinationTest, AnIsolatedControllerLacksTheNewTopicUntilItReturns) {
     EXPECT_EQ(count_lacking(4), 0);
 }
 
+TEST(CoordinationTest, ALeaderInTheMinorityKeepsItsVotesAndCommitsNothing) {
+    DetailsLab lab(R"(stage records
+cluster brokers 1 controllers 5 metadata.max.idle.interval.ms=0
+topic orders
+at 0s draw quorum tokens
+at 4s let L = controller
+      say "It leads."
+after 100ms cut-off {L} from controllers
+after 50ms add topic drinks
+after 500ms say "It cannot commit."
+when controller not in {none, L} within 10s
+after 100ms say "The others have a new leader."
+end at 12s
+)");
+    const auto has_won = [](const NodeCard& card) {
+        return card.lines.back().text.text().starts_with("won with");
+    };
+    const NodeCard first = *std::ranges::find_if(lab.play_to(1).coordination->controllers, has_won);
+
+    const std::vector<NodeCard> cards = lab.play_to(3).coordination->controllers;
+
+    EXPECT_EQ(std::ranges::count_if(cards, has_won), 2);
+    for (const NodeCard& card : cards) {
+        const bool is_old = card.node.id == first.node.id;
+        EXPECT_THAT(card.lines.back().text.text(),
+                    testing::Not(testing::ContainsRegex("with [12] ")));
+        EXPECT_EQ(card.title.text.text(), "metadata");
+        EXPECT_EQ(card_tiles(card, CardTile::Form::uncommitted),
+                  std::vector<std::string>(is_old ? 1 : 0, "drinks"));
+        if (!is_old) continue;
+        EXPECT_EQ(card.lines.back().text, first.lines.back().text);
+    }
+}
+
 TEST(CoordinationTest, AnEphemeralZnodeOutlivesItsClientUntilTheSessionExpires) {
     DetailsLab lab = DetailsLab::of_lesson("watches");
 
