@@ -31,7 +31,7 @@ public:
     // There is at least one. Phones are most likely to reach the first.
     virtual std::vector<Invitation> invitations() const = 0;
 
-    // A ballot with another title discards all votes.
+    // The votes of each round of each question stay until the class ends.
     virtual void show(const ClassBallot& ballot) = 0;
 
     virtual Turnout turnout() const = 0;

@@ -68,9 +68,9 @@ void Classroom::serve() {
 }
 
 void Classroom::show(const ClassBallot& ballot) {
-    if (std::exchange(title_, ballot.title) != ballot.title) begin_lesson();
     if (!run_) run_ = std::make_shared<const SharedRun>();
-    const std::string question = fmt::format("{} {}", ballot.round, ballot.question.en);
+    const std::string question =
+        fmt::format("{}\n{} {}", ballot.title.en, ballot.round, ballot.question.en);
     room_.show({.run = run_,
                 .lesson = lesson_,
                 .question = ballot.choices.empty() ? "" : question,

@@ -60,7 +60,6 @@ private:
     std::unique_ptr<os::WebServer> server_;
     Room room_;
     std::size_t lesson_ = 0;
-    Bilingual title_;  // that of the last ballot
     std::shared_ptr<const SharedRun> run_;
     std::tuple<std::size_t, std::size_t, bool> run_key_;  // lesson, branch, whether it has ended
     std::string summary_;                                 // at the last poll()

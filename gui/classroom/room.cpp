@@ -56,10 +56,13 @@ Json json_of_ballot(const ClassBallot& ballot) {
 }  // namespace
 
 void Room::show(const TeacherView& view, Instant now) {
+    if (view.lesson != teacher_.lesson) revealed_.clear();
     teacher_ = view;
     if (!view.question.empty()) questions_.try_emplace(view.question, std::ssize(questions_) + 1);
+    if (!view.question.empty() && view.is_revealed) revealed_.insert(view.question);
+    if (revealed_.contains(view.question)) teacher_.is_revealed = true;
     const bool is_time_due = view.time != shown_.time && now - shown_at_ >= view_interval;
-    const bool is_due = is_time_due || all_but_time(view) != all_but_time(shown_);
+    const bool is_due = is_time_due || all_but_time(teacher_) != all_but_time(shown_);
     const bool is_frozen = mode_ == ClassMode::free && shown_.run;
     if (is_frozen || !is_due) return;
     shown_at_ = now;

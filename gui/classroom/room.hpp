@@ -109,6 +109,7 @@ private:
     std::map<std::string, Student> students_;  // by id
     std::map<os::WebConnection, Phone> phones_;
     std::map<std::string, std::int64_t> questions_;  // their numbers, from 1
+    std::set<std::string> revealed_;                 // these stay closed when the teacher goes back
     ClassMode mode_ = ClassMode::follow;
 
     TeacherView teacher_;

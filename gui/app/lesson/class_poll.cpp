@@ -41,11 +41,11 @@ void ClassPoll::end() {
 }
 
 bool ClassPoll::follow(ClassBallot ballot) {
-    if (ballot.title != ballot_.title) rounds_.clear();
-    const Round& round = rounds_[ballot.question.en];
-    ballot.round = round.number;
-    ballot.is_closed = round.is_closed || ballot.right.has_value();
     ballot_ = std::move(ballot);
+    Round& round = present_round();
+    if (ballot_.right) round.is_closed = true;
+    ballot_.round = round.number;
+    ballot_.is_closed = round.is_closed;
     audience_->show(ballot_);
     const Turnout before = std::exchange(turnout_, audience_->turnout());
     return turnout_ != before;
@@ -53,7 +53,7 @@ bool ClassPoll::follow(ClassBallot ballot) {
 
 void ClassPoll::toggle_round() {
     if (ballot_.choices.empty() || ballot_.right) return;
-    Round& round = rounds_[ballot_.question.en];
+    Round& round = present_round();
     if (std::exchange(round.is_closed, true))
         round = {.number = round.number + 1, .earlier_votes = turnout_.votes};
     follow(ballot_);
@@ -62,7 +62,7 @@ void ClassPoll::toggle_round() {
 void ClassPoll::complete(LessonBand& band, const Translator& tr) {
     const std::vector<int>& votes = turnout_.votes;
     if (votes.empty() || votes.size() != band.choices.size()) return;
-    const std::vector<int>& earlier = rounds_[ballot_.question.en].earlier_votes;
+    const std::vector<int>& earlier = present_round().earlier_votes;
     const int total = std::reduce(votes.begin(), votes.end());
     for (std::size_t i = 0; i < votes.size() && ballot_.is_closed; ++i) {
         band.choices[i].votes = votes[i];

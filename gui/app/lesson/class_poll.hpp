@@ -48,6 +48,8 @@ private:
         std::vector<int> earlier_votes = {};
     };
 
+    Round& present_round() { return rounds_[{ballot_.title.en, ballot_.question.en}]; }
+
     double add_directions(Surface& surface, Box box, bool is_large);
     double add_networks(Surface& surface, Box box);
 
@@ -57,7 +59,8 @@ private:
     std::size_t network_ = 0;
     ClassBallot ballot_;
     Turnout turnout_;
-    std::map<std::string, Round> rounds_;  // by the English text of the question
+    // They outlast a lesson, because the teacher may come back. The keys are in English.
+    std::map<std::pair<std::string, std::string>, Round> rounds_;  // by title and question
 };
 
 }  // namespace glasslog::gui

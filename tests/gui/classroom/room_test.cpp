@@ -159,6 +159,19 @@ TEST_F(RoomTest, IgnoresVotesThatDoNotFitTheOpenQuestion) {
     EXPECT_THAT(room_.tally(), ElementsAre(0, 0, 0));
 }
 
+TEST_F(RoomTest, AQuestionStaysClosedWhenTheTeacherGoesBackFromItsReveal) {
+    join(1);
+    send(1, "vote 1 1");
+
+    for (const bool is_revealed : {true, false}) {
+        view_.is_revealed = is_revealed;
+        show();
+    }
+    send(1, "vote 1 0");
+
+    EXPECT_THAT(room_.tally(), ElementsAre(0, 1, 0));
+}
+
 TEST_F(RoomTest, SendsTheTallyOnlyAfterTheReveal) {
     join(1);
     join(2);

@@ -400,6 +400,40 @@ TEST_F(ShellTest, AWholeClassVotesFromOneAddress) {
     EXPECT_EQ(phones.back().receive_until("Who?"), "");
 }
 
+TEST_F(ShellTest, TheTallyOutlastsAnotherLessonAndStaysClosed) {
+    const auto open = [this](const std::string& title, std::size_t stop) {
+        screens().act([title, stop](App& app) {
+            app.open_lesson_text(
+                "scenario \"" + title +
+                    "\"\nstage records\ncluster brokers 1\nat 500ms say \"Look.\"\n"
+                    "  ask \"Who?\" \"Ana\" \"* Bia\"\nafter 1s say \"Bia.\"\n  reveal\n",
+                stop);
+        });
+        ASSERT_EQ(play("wait=2s"), "");
+    };
+    shell_.class_port = 0;
+    open("One", 0);
+    ASSERT_EQ(play("key=Q"), "");
+    const QUrl url(shown(control("invitation/address").name));
+    WebClient phone(std::uint16_t(url.port()), 2);
+    ASSERT_TRUE(phone.upgrade(url.path().toStdString()));
+    phone.send("hello student000000001");
+    phone.send("vote 1 0");
+    key(Qt::Key_Escape);
+    const auto has_voted = [this] {
+        return play("wait=40ms").empty() && control("turnout").name == "Phones: 1 · votes: 1";
+    };
+    ASSERT_TRUE(QTest::qWaitFor(has_voted, 60'000));
+    open("One", 1);
+
+    open("Two", 0);
+    EXPECT_EQ(control("turnout").name, "Phones: 1 · votes: 0");
+    open("One", 0);
+
+    EXPECT_EQ(control("choice/0").value, "votes: 1");
+    EXPECT_EQ(control("votes").name, "Vote again");
+}
+
 TEST_F(ShellTest, ALinkHasTheWholeScenario) {
     const std::string scenario = "scenario \"Açaí + 100% & #1\"\nstage records\n";
 
