@@ -32,6 +32,9 @@ public:
     // Returns what a possible gesture would do beyond what its control shows, if anything.
     virtual std::optional<Phrase> warning_of(const Gesture& /*gesture*/) const { return {}; }
 
+    // Returns the question that the user must answer first, if the gesture cannot be undone.
+    virtual std::optional<Phrase> question_before(const Gesture& /*gesture*/) const { return {}; }
+
     // After an error, nothing has changed.
     virtual Expected<void, Phrase> apply(const Gesture& gesture) = 0;
 
@@ -56,6 +59,11 @@ public:
 
     // The bootstrap servers for other programs: "127.0.0.1:9092,127.0.0.1:9093".
     virtual std::string address() const = 0;
+
+    // A cluster that the window has not started refuses all gestures until it is unlocked.
+    virtual bool is_locked() const { return false; }
+
+    virtual void set_locked(bool /*is_locked*/) {}
 };
 
 }  // namespace glasslog::gui

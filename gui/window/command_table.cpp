@@ -46,6 +46,16 @@ std::string needs_class(MainWindow& w) {
 
 // --- menus
 
+Command unlock_command() {
+    return {"unlock",
+            tr_later("Allow changes to this cluster"),
+            "Ctrl+U",
+            [](MainWindow& w) { w.cluster_lock().set_locked(!w.cluster_lock().is_locked()); },
+            {},
+            [](MainWindow& w) { return !w.cluster_lock().is_locked(); },
+            [](MainWindow& w) { return !w.input().address.empty() && !w.cluster_lock().is_own(); }};
+}
+
 Menu file_menu() {
     return {
         tr_later("&File"),
@@ -67,7 +77,8 @@ Menu file_menu() {
                return w.input().is_scenario() ? "" : w.session().tr("no scenario is open");
            }},
           {"reload", tr_later("Reload"), "Ctrl+R", [](MainWindow& w) { w.open(w.input()); }},
-          {"attach", tr_later("Attach to a cluster…"), "Ctrl+K", ask_for_address}},
+          {"attach", tr_later("Attach to a cluster…"), "Ctrl+K", ask_for_address},
+          unlock_command()},
          {{"save", tr_later("Save as a scenario…"), "Ctrl+S", ask_where_to_save, needs_simulation},
           {"export", tr_later("Export…"), "Ctrl+E", ask_what_to_export}},
          {{"quit", tr_later("Quit"), "Ctrl+Q", [](MainWindow& w) { w.window()->close(); }}}}};
@@ -228,6 +239,7 @@ std::string switch_refusal(const Fault& fault, MainWindow& w) {
     if (!order_for(fault)) return needs_simulation(w);
     if (!w.switches().is_found())
         return s.tr("glasslog up does not run this cluster on this computer");
+    if (w.cluster_lock().is_locked()) return s.tr("this cluster is read-only; unlock it first");
     if (node.value_or(no_node) <= no_node) return s.tr("select a broker or a controller");
     if (w.switches().refusal(*node)) return s.tr("the previous fault has not been applied yet");
     const auto step = step_of(fault, s.run().all(), s.selected, s.tr);

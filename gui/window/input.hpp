@@ -3,6 +3,7 @@
 // What the window can open, and the lessons of the course.
 
 #include "gui/model/text/language.hpp"
+#include "gui/window/sources/cluster_lock.hpp"
 #include "gui/window/sources/simulator.hpp"
 
 #include <QProcess>
@@ -23,6 +24,7 @@ struct Input {
     std::string text;             // a scenario, or a link to the page
     bool has_zookeeper_option = false;
     std::string command_config = {};  // a file with the client settings for TLS and a login
+    ClusterLock lock = {};
 
     bool is_scenario() const { return !paths.isEmpty() && paths.front().endsWith(".scenario"); }
 

@@ -36,7 +36,7 @@ constexpr QSizeF projector_size(1036, 582);
 // The commands of the tool bar, with their signs; null for the text of the command.
 constexpr std::pair<const char*, const char*> playback_tools[] = {
     {"start", "◀◀"}, {"previous-stop", "◀❘"}, {"play", "▶"}, {"next-stop", "❘▶"}, {"end", "▶▶"}};
-constexpr const char* other_tools[] = {"fault-menu", "undo", "compare", "only-browser"};
+constexpr const char* other_tools[] = {"fault-menu", "undo", "compare", "only-browser", "unlock"};
 
 QLabel* plain_label() {
     auto* const label = new QLabel;
@@ -402,11 +402,14 @@ void MainWindow::refresh_actions() {
                                          : made->text() + " (" + key + ")");
     }
     action("play")->setIconText(session_->is_playing() ? "❚❚" : "▶");
+    action("unlock")->setIconText(input_.lock.is_locked() ? tr("Read-only: unlock")
+                                                          : tr("Lock again"));
     // The tool bar has only what applies to this kind of run.
     const bool is_presented = docks_.layout() == Layout::present;
     for (const std::string_view name : other_tools) {
-        const bool applies =
-            name == "only-browser" ? !cluster_address().empty() : input_.address.empty();
+        const bool applies = name == "only-browser" ? !cluster_address().empty()
+                             : name == "unlock"     ? action(name)->isVisible()
+                                                    : input_.address.empty();
         const bool is_listed = tool_bar_->actions().contains(action(name));
         if (is_listed && (is_presented || !applies)) tool_bar_->removeAction(action(name));
         if (!is_listed && !is_presented && applies)

@@ -102,6 +102,8 @@ public:
         return input_.is_zookeeper() ? "" : input_.address;
     }
 
+    const ClusterLock& cluster_lock() const override { return input_.lock; }
+
     const std::string& command_config() const override { return input_.command_config; }
 
     const std::string& schema_registry() const override { return input_.schema_registry; }

@@ -103,6 +103,7 @@ StagePane::StagePane(Navigator& navigator,
 void StagePane::show(StagedCluster* cluster, Layer layer) {
     cluster_ = cluster;
     has_warned_ = false;
+    asked_.reset();
     view = {.tools = view.tools};
     set_layer(layer);
 }
@@ -119,6 +120,15 @@ bool StagePane::apply(const Gesture& gesture) {
         navigator_.notify(*warning);
         return false;
     }
+    auto question = cluster_->question_before(gesture);
+    if (!question) return perform(gesture);
+    asked_ = Asked{gesture, std::move(*question)};
+    navigator_.close_sheet();
+    navigator_.move_focus("question/cancel");
+    return false;
+}
+
+bool StagePane::perform(const Gesture& gesture) {
     const auto applied = cluster_->apply(gesture);
     if (!applied) navigator_.notify(applied.error());
     const auto* const seek = std::get_if<gestures::Seek>(&gesture);
@@ -165,6 +175,36 @@ void StagePane::lay_out_why(Composer& composer, const std::string& open_lesson) 
         });
 }
 
+bool StagePane::lay_out_question(Composer& composer) {
+    if (!asked_) return false;
+    const Translator& tr = composer.tr();
+    const auto cancel = [this] { asked_.reset(); };
+    const auto confirm = [this] {
+        if (const auto asked = std::exchange(asked_, std::nullopt)) perform(asked->gesture);
+    };
+    const auto draw = [&](Surface& surface, Size size) {
+        Box box{sheet_margin, 6, size.width - 2 * sheet_margin, 44};
+        box.y = add_paragraph(surface, "question/text", box, tr(asked_->question), type::body) + 16;
+        box.width = box.width / 2 - 5;
+        add_button(surface,
+                   {.id = "question/cancel", .box = box, .name = tr("Cancel"), .press = cancel});
+        add_button(surface,
+                   {.id = "question/confirm",
+                    .box = box.translated(box.width + 10, 0),
+                    .name = tr("Change it"),
+                    .press = confirm},
+                   {ButtonStyle::main});
+        return box.bottom() + sheet_margin;
+    };
+    add_sheet(composer,
+              {.id = "question",
+               .icon = Icon::warning,
+               .title = tr("Change this cluster?"),
+               .close = cancel},
+              draw);
+    return true;
+}
+
 Scene StagePane::picture(Size size, const Translator& tr) const {
     Easing easing;
     StageView plain = view;
@@ -186,6 +226,7 @@ Scene StagePane::picture(Size size, const Translator& tr) const {
 }
 
 bool StagePane::escape() {
+    if (std::exchange(asked_, std::nullopt)) return true;
     if (!view.selected) return std::exchange(view.is_cutting, false);
     view.selected.reset();
     return true;

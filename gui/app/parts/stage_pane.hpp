@@ -27,6 +27,7 @@ public:
     void set_layer(Layer layer);
 
     // Shows the reason if the cluster refuses the gesture or warns of it, and returns false then.
+    // It also does if the cluster has a question first, which lay_out_question() then asks.
     bool apply(const Gesture& gesture);
 
     // Returns the bottom of the stage.
@@ -38,10 +39,17 @@ public:
     // Adds the sheet "Why?" if something is selected. A term names its lesson, unless that is open.
     void lay_out_why(Composer& composer, const std::string& open_lesson = {});
 
+    // Adds the sheet that asks before a gesture. Returns false if there is no such question.
+    bool lay_out_question(Composer& composer);
+
+    // Returns the open question, or an empty text.
+    std::string question(const Translator& tr) const { return asked_ ? tr(asked_->question) : ""; }
+
     // Returns the stage without controls.
     Scene picture(Size size, const Translator& tr) const;
 
-    // Ends a selection, or else puts the scissors away. Returns false if there is nothing to end.
+    // Ends a question or a selection, or else puts the scissors away. Returns false if there is
+    // nothing to end.
     bool escape();
 
     // Returns the sentence about the present moment; empty between moments.
@@ -50,9 +58,17 @@ public:
     StageView view;
 
 private:
+    struct Asked {
+        Gesture gesture;
+        Phrase question;
+    };
+
+    bool perform(const Gesture& gesture);
+
     Navigator& navigator_;
     StagedCluster* cluster_ = nullptr;
     bool has_warned_ = false;  // Only the first gesture with a warning is held back.
+    std::optional<Asked> asked_;
     StageActions actions_;
 };
 

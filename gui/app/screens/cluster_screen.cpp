@@ -153,6 +153,22 @@ double ClusterScreen::add_copy_button(Surface& surface,
     return room.right();
 }
 
+// Returns the width that the button takes at the right end of the room.
+double ClusterScreen::add_lock(Surface& surface, Box room) {
+    const bool is_locked = cluster_->is_locked();
+    const std::string text = is_locked ? surface.tr("Read-only: unlock") : surface.tr("Lock again");
+    const ButtonFace face{ButtonStyle::plain, Icon::lock};
+    const double width = std::round(button_width(text, face));
+    add_button(surface,
+               {.id = "unlock",
+                .box = {room.right() - width, room.y, width, room.height},
+                .name = text,
+                .is_on = !is_locked,
+                .press = [this, is_locked] { cluster_->set_locked(!is_locked); }},
+               face);
+    return width + 14;
+}
+
 void ClusterScreen::add_address_bar(Surface& surface, Size size) {
     const Translator& tr = surface.tr;
     const std::string address = cluster_->address();
@@ -172,6 +188,7 @@ void ClusterScreen::add_address_bar(Surface& surface, Size size) {
         {tr("Read in a group"),
          topic.empty() ? "" : fmt::format("kcat -b {} -G billing {}", first, topic)}};
     Box room{24, 38, size.width - 48, 38};
+    if (!is_own_) room.width -= add_lock(surface, room);
     for (std::size_t i = 0; i < std::size(offers) && !offers[i].second.empty(); ++i) {
         const double right =
             add_copy_button(surface, "copy/" + std::to_string(i), room, offers[i].second);
@@ -201,6 +218,7 @@ std::vector<MenuEntry> ClusterScreen::menu(const Translator& tr) {
 }
 
 std::string ClusterScreen::announcement(const Translator& tr) const {
+    if (std::string question = stage_.question(tr); !question.empty()) return question;
     // A program that ends is nothing to report, and nobody has removed it.
     const bool is_departure = cluster_ && cluster_->model().moment &&
                               cluster_->model().moment->kind == MomentKind::removed;

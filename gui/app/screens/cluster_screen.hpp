@@ -21,7 +21,9 @@ public:
     Progress advance(Duration elapsed) override;
     void lay_out_bars(Composer& composer) override;
 
-    void lay_out_sheet(Composer& composer) override { stage_.lay_out_why(composer); }
+    void lay_out_sheet(Composer& composer) override {
+        if (!stage_.lay_out_question(composer)) stage_.lay_out_why(composer);
+    }
 
     void lay_out_body(Composer& composer) override;
 
@@ -38,6 +40,7 @@ private:
     void stop();
     double add_invitation(Surface& surface, Size size);
     void add_address_bar(Surface& surface, Size size);
+    double add_lock(Surface& surface, Box room);
     double add_copy_button(Surface& surface,
                            const std::string& id,
                            Box room,

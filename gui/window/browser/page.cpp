@@ -26,7 +26,8 @@ PartitionCounts partition_counts(const client::ClusterView& view) {
 }  // namespace
 
 Page::Page(const ClusterAccess& access)
-    : body_(new QVBoxLayout),
+    : lock_(access.lock),
+      body_(new QVBoxLayout),
       outcome_(make_sentence(QObject::tr("Outcome"))),
       problem_(make_sentence(QObject::tr("Problem"))),
       worker_(access) {
@@ -129,8 +130,9 @@ void Page::timerEvent(QTimerEvent* /*event*/) {
     }
 }
 
-Form::Form(const QString& title, QWidget* owner)
-    : QDialog(owner),
+Form::Form(const QString& title, Page* page)
+    : QDialog(page),
+      page_(page),
       question_(make_sentence({})),
       fields_(new QFormLayout),
       buttons_(new QHBoxLayout) {
@@ -164,6 +166,10 @@ QPushButton* Form::add_button(const QString& text, std::function<void()> action)
 }
 
 void Form::ask(const QString& question) {
+    if (page_->lock().is_locked()) {
+        return page_->announce(QStringLiteral("✕ ") +
+                               QObject::tr("This cluster is read-only. Unlock it first."));
+    }
     show_sentence(*question_, question);
     std::vector<QWidget*> order;
     for (int row = 0; row < fields_->rowCount(); ++row)

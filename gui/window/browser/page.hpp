@@ -36,6 +36,8 @@ public:
     // Repeats the reading as soon as possible.
     void refresh() { next_reading_ = QDeadlineTimer(0); }
 
+    const ClusterLock& lock() const { return lock_; }
+
     // Runs `action` after the earlier actions, and interrupts a reading for it.
     void act(Job action);
 
@@ -76,6 +78,7 @@ protected:
 private:
     void start_ticking();
 
+    ClusterLock lock_;
     QVBoxLayout* body_;
     QLabel* outcome_;
     QLabel* problem_;
@@ -86,10 +89,11 @@ private:
     Worker worker_;
 };
 
-// A question with fields. It does not block, and keeps its input for the next time.
+// A question with fields, which comes before each change of the cluster. It does not block, and
+// keeps its input for the next time.
 class Form final : public QDialog {
 public:
-    Form(const QString& title, QWidget* owner);
+    Form(const QString& title, Page* page);
 
     // The name is both label and accessible name.
     void add_field(const QString& name, QWidget* field);
@@ -98,10 +102,12 @@ public:
     // is made the default.
     QPushButton* add_button(const QString& text, std::function<void()> action);
 
-    // Shows the form with a sentence above its fields.
+    // Shows the form with a sentence above its fields. While the cluster is locked, the page says
+    // so instead.
     void ask(const QString& question);
 
 private:
+    Page* page_;
     QLabel* question_;
     QFormLayout* fields_;
     QHBoxLayout* buttons_;

@@ -70,7 +70,8 @@ public:
                     {.fetch_wait_max = Duration::milliseconds(query.is_live ? 500 : 10),
                      .fetch_bytes_max = 8 * 1024 * 1024,
                      .partition_fetch_bytes_max = 512 * 1024,
-                     .batch_bytes_max = 64 * 1024 * 1024}),
+                     .batch_bytes_max = 64 * 1024 * 1024,
+                     .detects_truncation = true}),
           registry_(
               {.url = query.registry, .is_cancelled = [&link] { return link.is_cancelled(); }}) {}
 

@@ -37,7 +37,7 @@ SettingsPanel::SettingsPanel(Page& page)
       change_(new QPushButton(QObject::tr("Change…"))),
       table_(new Table(QObject::tr("Settings"),
                        {QObject::tr("Setting"), QObject::tr("Value"), QObject::tr("Source")})),
-      form_(new Form(QObject::tr("Change a setting"), this)),
+      form_(new Form(QObject::tr("Change a setting"), &page)),
       value_(new QLineEdit) {
     auto* const all = new QVBoxLayout(this);
     all->setContentsMargins(0, 4, 0, 0);
@@ -102,7 +102,9 @@ void SettingsPanel::ask() {
     const bool is_topic = asked_subject_.type == protocol::ConfigResourceType::topic;
     const QString question =
         is_topic ? QObject::tr("%1 of topic %2") : QObject::tr("%1 of broker %2");
-    form_->ask(question.arg(name, line_of(asked_subject_.name)));
+    form_->ask(
+        question.arg(name, line_of(asked_subject_.name)) + u'\n' +
+        QObject::tr("If the new value makes the cluster delete messages, that cannot be undone."));
 }
 
 void SettingsPanel::change(const std::optional<std::string>& value) {

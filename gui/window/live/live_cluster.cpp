@@ -57,6 +57,11 @@ public:
     const StageModel& model() const override { return director_->model(); }
 
     std::optional<Phrase> refusal_of(const Gesture& gesture) const override;
+
+    std::optional<Phrase> question_before(const Gesture& gesture) const override {
+        return refusal_of(gesture) ? std::nullopt : live_question(gesture, facts());
+    }
+
     Expected<void, Phrase> apply(const Gesture& gesture) override;
 
     void set_layer(Layer layer) override { director_->set_layer(layer); }
@@ -70,7 +75,21 @@ public:
 
     std::string address() const override { return clients_ ? clients_->access.text() : ""; }
 
+    bool is_locked() const override { return !temporary_ && clients_->access.lock.is_locked(); }
+
+    void set_locked(bool is_wanted) override {
+        if (!temporary_) clients_->access.lock.set_locked(is_wanted);
+    }
+
 private:
+    LiveFacts facts() const {
+        return {model(),
+                switches_,
+                producers_,
+                temporary_ != nullptr,
+                interpreter_.unsettled_count()};
+    }
+
     void watch_process();
     void receive();
     void run_changes();
@@ -104,6 +123,7 @@ private:
     std::deque<Change> changes_;
     std::int64_t sent_count_ = 0;
     bool is_running_ = false;
+    bool was_locked_ = false;  // The layout Debug has a switch for the same lock.
     bool is_touched_ = false;  // by a gesture since the last advance()
     std::optional<client::ClientError> error_;
     Phrase notice_;
@@ -121,6 +141,7 @@ Progress LiveCluster::advance(Duration elapsed) {
         run_changes();
         has_changed = show() || has_changed;
     }
+    if (std::exchange(was_locked_, is_locked()) != is_locked()) has_changed = true;
     has_changed =
         std::exchange(is_touched_, false) || has_changed || before != std::pair(state(), status());
     const bool is_busy = director_->is_busy() || interpreter_.is_behind();
@@ -254,9 +275,9 @@ std::optional<Phrase> LiveCluster::refusal_of(const Gesture& gesture) const {
     if (state() != State::running) return phrase("The cluster is not running.");
     if (changes_.size() == waiting_changes_max)
         return phrase("Earlier changes are still waiting. Try again later.");
-    return live_refusal(
-        gesture,
-        {model(), switches_, producers_, temporary_ != nullptr, interpreter_.unsettled_count()});
+    if (auto refusal = live_refusal(gesture, facts())) return refusal;
+    if (is_locked()) return phrase("This cluster is read-only. Unlock it first.");
+    return std::nullopt;
 }
 
 Expected<void, Phrase> LiveCluster::apply(const Gesture& gesture) {

@@ -16,8 +16,8 @@ namespace glasslog::gui {
 // or with this process if it is killed.
 std::unique_ptr<RealCluster> start_local_cluster(const std::string& program, int port = 9092);
 
-// Shows any Kafka cluster. Its nodes and topics can be changed only if `glasslog up` runs it on
-// this computer.
+// Shows any Kafka cluster, and changes nothing while `access` is locked. Its nodes and topics can
+// be changed only if `glasslog up` runs it on this computer.
 std::unique_ptr<RealCluster> attach_cluster(const ClusterAccess& access);
 
 }  // namespace glasslog::gui

@@ -36,7 +36,8 @@ RecordClients::RecordClients(const ClusterAccess& access)
                 {.out_of_range = client::OutOfRange::earliest,
                  .fetch_bytes_max = 512 * 1024,
                  .partition_fetch_bytes_max = 64 * 1024,
-                 .batch_bytes_max = 64 * 1024 * 1024}) {
+                 .batch_bytes_max = 64 * 1024 * 1024,
+                 .detects_truncation = true}) {
     post([this] { poll(); });
     thread_ = std::thread([this] { reactor_.node().run(); });
 }

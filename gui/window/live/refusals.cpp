@@ -145,6 +145,36 @@ std::optional<Phrase> live_refusal(const Gesture& gesture, const LiveFacts& fact
     return std::visit(LiveRules(facts), gesture);
 }
 
+std::optional<Phrase> live_question(const Gesture& gesture, const LiveFacts& facts) {
+    if (facts.is_temporary) return std::nullopt;
+    if (const auto* const send = std::get_if<gestures::Send>(&gesture)) {
+        return phrase(
+            "Write this record to topic %1? Its consumers will read it. This cannot be undone.",
+            facts.producers.at(send->producer).topic);
+    }
+    if (const auto* const growth = std::get_if<gestures::SetPartitions>(&gesture)) {
+        return phrase(
+            "Give topic %1 %2 partitions? Keys will go to other partitions. This cannot be undone.",
+            growth->topic,
+            growth->count);
+    }
+    if (const auto* const seek = std::get_if<gestures::Seek>(&gesture)) {
+        return phrase(
+            "Move group %1 to offset %2 of %3? It will repeat or skip records. This cannot be "
+            "undone.",
+            seek->group,
+            seek->offset,
+            seek->partition.text());
+    }
+    if (const auto* const copies = std::get_if<gestures::SetReplicas>(&gesture)) {
+        return phrase(
+            "Set the replicas of topic %1 to %2? The brokers will copy or delete whole logs.",
+            copies->topic,
+            copies->count);
+    }
+    return std::nullopt;
+}
+
 const StageTopic* live_topic(const StageModel& model, const std::string& name) {
     const auto found = std::ranges::find(model.topics, name, &StageTopic::name);
     return found == model.topics.end() ? nullptr : &*found;

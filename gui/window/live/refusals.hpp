@@ -34,6 +34,9 @@ struct LiveFacts {
 
 std::optional<Phrase> live_refusal(const Gesture& gesture, const LiveFacts& facts);
 
+// Returns a question if the gesture changes the cluster for good. It must have no refusal.
+std::optional<Phrase> live_question(const Gesture& gesture, const LiveFacts& facts);
+
 // These return null if the model has no such thing.
 const StageTopic* live_topic(const StageModel& model, const std::string& name);
 const StageNode* live_server(const StageModel& model, const std::string& name);

@@ -5,6 +5,7 @@
 #include "gui/session/session.hpp"
 #include "gui/window/export/files.hpp"
 #include "gui/window/paint/painter.hpp"
+#include "gui/window/sources/cluster_lock.hpp"
 #include "gui/window/sources/simulator.hpp"
 
 #include <QWidget>
@@ -32,6 +33,8 @@ public:
 
     // The address of the running Kafka cluster; empty for other runs.
     virtual std::string cluster_address() const = 0;
+
+    virtual const ClusterLock& cluster_lock() const = 0;
 
     // The file with the settings for TLS and a login; may be empty.
     virtual const std::string& command_config() const = 0;

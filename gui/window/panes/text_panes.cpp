@@ -274,6 +274,7 @@ public:
             auto access = read_cluster_access(host_.cluster_address(), host_.command_config());
             if (!access) return widget_->setText(shown(access.error().text()));
             access_ = std::move(*access);
+            access_->lock = host_.cluster_lock();
         }
         // The broker that the user has named may be down by now.
         access_->learn(host_.session().branch().brokers());

@@ -107,14 +107,14 @@ void ClusterAccess::learn(const std::map<NodeId, runtime::Endpoint>& brokers) co
     std::vector<runtime::Endpoint> all;
     for (const auto& [id, endpoint] : brokers)
         all.push_back(endpoint);
-    const std::lock_guard lock(known_->mutex);
+    const std::lock_guard guard(known_->mutex);
     add_missing(known_->brokers, all);
     all.resize(std::min(all.size(), known_brokers_max));
     known_->brokers = std::move(all);
 }
 
 client::ClusterConfig ClusterAccess::config(const char* client_id) const {
-    const std::lock_guard lock(known_->mutex);
+    const std::lock_guard guard(known_->mutex);
     client::ClusterConfig config{.bootstrap = known_->brokers,
                                  .client_id = client_id,
                                  .request_timeout = Duration::seconds(5)};

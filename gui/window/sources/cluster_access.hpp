@@ -6,6 +6,7 @@
 #include "core/client/cluster.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/settings/dialing.hpp"
+#include "gui/window/sources/cluster_lock.hpp"
 
 #include <map>
 #include <memory>
@@ -39,6 +40,8 @@ public:
 
     // Returns the given addresses, separated by commas.
     std::string text() const;
+
+    ClusterLock lock;
 
 private:
     struct Known {

@@ -154,9 +154,9 @@ TEST_F(WindowTest, EveryCommandHasAnEffectByItsKeyOrItsMenuEntry) {
 
     for (const Menu& menu : command_menus()) {
         for (const Command& command : menu.sections | std::views::join) {
-            // The store needs another lesson, and leaving needs the screens: see lessons_test.cpp
-            // and shell/shell_test.cpp.
-            const std::set<std::string> others{"quit", "dead-store", "back", "lessons"};
+            // The store needs another lesson, leaving needs the screens, and unlocking a real
+            // cluster: see lessons_test.cpp, shell/shell_test.cpp and live/debug_layout_test.cpp.
+            const std::set<std::string> others{"quit", "dead-store", "back", "lessons", "unlock"};
             if (others.contains(command.name)) continue;
             if (command.keys.empty()) check(command, "");
             for (const std::string& key : split(command.keys, ' '))

@@ -279,9 +279,9 @@ private:
         }
         reset_group_ = groups_->selected();
         reset_fields_.set_topics(topics_);
-        reset_form_->ask(
-            QObject::tr("Where should group %1 go on reading? It will repeat or skip messages.")
-                .arg(line_of(reset_group_.toStdString())));
+        reset_form_->ask(QObject::tr("Where should group %1 go on reading? It will repeat or skip "
+                                     "messages. This cannot be undone.")
+                             .arg(line_of(reset_group_.toStdString())));
     }
 
     void reset() {

@@ -32,6 +32,7 @@ protected:
     Job reading() override { return topic_listing(*choice_); }
 
 private:
+    void ask();
     void send();
 
     TopicChoice* choice_ = new TopicChoice(QObject::tr("automatic"));
@@ -40,6 +41,7 @@ private:
     QPlainTextEdit* headers_ = make_editor(QObject::tr("Headers"));
     QCheckBox* tombstone_ = new QCheckBox(QObject::tr("No value (tombstone)"));
     QPushButton* send_ = new QPushButton(QObject::tr("Send"));
+    Form* confirmation_ = new Form(QObject::tr("Send a message"), this);
     bool is_sending_ = false;
 };
 
@@ -68,7 +70,16 @@ SendPage::SendPage(const ClusterAccess& access) : Page(access) {
     send_->setEnabled(false);
     choice_->on_change = [this] { send_->setEnabled(!choice_->topic().isEmpty()); };
     connect(tombstone_, &QCheckBox::toggled, value_, &QWidget::setDisabled);
-    connect(send_, &QPushButton::clicked, this, [this] { send(); });
+    connect(send_, &QPushButton::clicked, this, [this] { ask(); });
+    confirmation_->add_button(QObject::tr("Write it"), [this] { send(); });
+}
+
+void SendPage::ask() {
+    if (lock().is_own()) return send();
+    confirmation_->ask(
+        QObject::tr(
+            "Write this record to topic %1? Its consumers will read it. This cannot be undone.")
+            .arg(choice_->topic()));
 }
 
 // The button stays enabled while it waits, so that it keeps the focus.

@@ -53,10 +53,16 @@ QByteArray numbered_lines(int count) {
 // Finds widgets as a screen reader does: the visible one with that name.
 class ClusterBrowserTest : public ::testing::Test {
 protected:
-    explicit ClusterBrowserTest(BrokerProcess::Listeners listeners = {}) : broker_(listeners) {}
+    explicit ClusterBrowserTest(BrokerProcess::Listeners listeners = {}) : broker_(listeners) {
+        lock_.set_locked(false);
+    }
 
     void open(const QString& tab) {
-        if (!browser_) browser_.emplace(broker_.access());
+        if (!browser_) {
+            ClusterAccess access = broker_.access();
+            access.lock = lock_;
+            browser_.emplace(access);
+        }
         browser_->show();
         for (QTabWidget* const tabs : browser_->findChildren<QTabWidget*>()) {
             for (int i = 0; i < tabs->count(); ++i) {
@@ -128,6 +134,7 @@ protected:
     }
 
     BrokerProcess broker_;
+    ClusterLock lock_;
     std::optional<ClusterBrowser> browser_;
 };
 
@@ -191,6 +198,28 @@ TEST_F(ClusterBrowserTest, ChangesAndResetsASettingOfATopic) {
     click("Change…");
     click("Reset to default");
     EXPECT_TRUE(shows("Settings", {1, 2}, "0 default;"));
+}
+
+TEST_F(ClusterBrowserTest, NoTabChangesALockedCluster) {
+    const auto refuses = [this](const QString& button) {
+        ASSERT_TRUE(eventually([&] { return named<QPushButton>(button).isEnabled(); }));
+        click(button);
+        EXPECT_EQ(QApplication::activeModalWidget(), nullptr) << qPrintable(button);
+        EXPECT_THAT(sentences(), HasSubstr("read-only. Unlock it")) << qPrintable(button);
+    };
+    create_orders(1);
+    broker_.run("group reset billing --topic orders --to-latest --execute");
+    lock_.set_locked(true);
+
+    open("Topics");
+    refuses("New topic…");
+    refuses("Delete…");
+    open("Settings");
+    refuses("Change…");
+    open("Send a message");
+    refuses("Send");
+    open("Consumer groups");
+    refuses("Reset offsets…");
 }
 
 TEST_F(ClusterBrowserTest, ListsBrokersWithTheirSettings) {
@@ -269,6 +298,8 @@ TEST_F(ClusterBrowserTest, SendsAMessageAndShowsItAsPlainText) {
     named<QPlainTextEdit>("Headers").setPlainText("source=a=" + QString(400, 'b'));
 
     click("Send");
+    ASSERT_TRUE(reports("Write this record to topic orders?"));
+    click("Write it");
 
     ASSERT_TRUE(reports("The message is in orders-1 at offset 0."));
     open("Messages");

@@ -86,10 +86,14 @@ TEST_F(DebugLayoutTest, RecordsAreReadAndTheirProducerLeaves) {
     EXPECT_TRUE(shows("map", "shop", false));
 }
 
-TEST_F(DebugLayoutTest, TheMenuKillsANodeAndTheMapStaysBesideTheBrowser) {
+TEST_F(DebugLayoutTest, TheMenuKillsANodeOnceItIsUnlockedAndTheMapStaysBesideTheBrowser) {
     session().selected = node_id(NodeId(1));
     window_->refresh();
     EXPECT_FALSE(window_->action("power-loss")->isVisible());
+    ASSERT_TRUE(
+        lab_.until([this] { return window_->action("crash")->toolTip().contains("read-only"); }));
+    EXPECT_FALSE(window_->action("crash")->isEnabled());
+    window_->action("unlock")->trigger();
     ASSERT_TRUE(lab_.until([this] { return window_->action("crash")->isEnabled(); }));
 
     window_->action("crash")->trigger();

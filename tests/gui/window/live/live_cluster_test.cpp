@@ -152,6 +152,7 @@ TEST_F(LocalClusterTest, AnAttachedStageOutlivesAllBrokersAndItsOnlyAddress) {
     const std::unique_ptr<RealCluster> owner = std::move(cluster);
     cluster = attach_cluster(*read_cluster_access(split(owner->address(), ',').front()));
     ASSERT_TRUE(runs());
+    cluster->set_locked(false);
 
     // The stage loses its only address first, and the other brokers afterwards.
     ASSERT_TRUE(perform(gestures::Switch{"b1", false}));
@@ -167,6 +168,29 @@ TEST_F(LocalClusterTest, AnAttachedStageOutlivesAllBrokersAndItsOnlyAddress) {
     ASSERT_TRUE(perform(gestures::Send{"you", "", "soup"}));
 
     EXPECT_TRUE(has_tile("b2 orders-0@0 =soup"));
+}
+
+TEST_F(LocalClusterTest, AnAttachedStageIsReadOnlyAndThenAsksBeforeALastingChange) {
+    const std::vector<Gesture> lasting{gestures::Send{"you", "", "pizza"},
+                                       gestures::SetPartitions{"orders", 4},
+                                       gestures::SetReplicas{"orders", 1},
+                                       gestures::Seek{"billing", orders_0, Offset(0)}};
+    EXPECT_FALSE(cluster->question_before(lasting.front()));
+    const std::unique_ptr<RealCluster> owner = std::move(cluster);
+    cluster = attach_cluster(*read_cluster_access(owner->address()));
+    const auto is_read_only = [this](const Gesture& gesture) {
+        const auto applied = cluster->apply(gesture);
+        return !applied && applied.error().text().find("read-only") != std::string::npos;
+    };
+
+    ASSERT_TRUE(until([&] { return is_read_only(gestures::Switch{"b1", false}); }));
+    EXPECT_TRUE(is_read_only(gestures::AddTopic{}));
+    for (const Gesture& gesture : lasting)
+        EXPECT_TRUE(until([&] { return is_read_only(gesture); })) << gesture.index();
+
+    cluster->set_locked(false);
+    for (const Gesture& gesture : lasting)
+        EXPECT_TRUE(cluster->question_before(gesture)) << gesture.index();
 }
 
 TEST_F(LocalClusterTest, ABookmarkMovesOnlyWithoutMembers) {
@@ -270,6 +294,7 @@ TEST(AttachedStageTest, ABrokerWithoutAFeedIsSampled) {
     }));
 
     lab.run_client("produce orders", "new\n");
+    lab.cluster->set_locked(false);
     ASSERT_TRUE(lab.cluster->apply(gestures::Send{"you", "", "mine"}));
 
     ASSERT_TRUE(lab.until([&] { return lab.flights.contains("new b1>app"); }))
