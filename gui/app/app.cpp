@@ -3,11 +3,13 @@
 #include "gui/app/lesson/lesson_screen.hpp"
 #include "gui/app/parts/export_sheet.hpp"
 #include "gui/app/parts/focus.hpp"
+#include "gui/app/parts/plain_text.hpp"
 #include "gui/app/parts/sheet.hpp"
 #include "gui/app/parts/top_bar.hpp"
 #include "gui/app/screens/cluster_screen.hpp"
 #include "gui/app/screens/start_screen.hpp"
 #include "gui/app/screens/workshop_screen.hpp"
+#include "gui/workshop/text/appendix.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -81,6 +83,7 @@ struct App::Parts final : Navigator {
 
     void switch_to(Screen& other);
     void open_named(const std::string& name, std::optional<std::size_t> stop);
+    void open_document(const std::string& scenario, const GuestConsent& consent, Keeping keeping);
     void show_lesson(const Expected<void, Phrase>& opened, std::optional<std::size_t> stop);
     ScreenKind screen_kind() const;
     void compose();
@@ -157,7 +160,14 @@ void App::Parts::open_named(const std::string& name, std::optional<std::size_t> 
     const auto text = host.lesson_text(name);
     if (!text || is_lesson_text(*text)) return show_lesson(lesson.open(name), stop);
     course.mark_finished(name);
-    workshop.open(*text);
+    open_document(*text, {}, Keeping::when_changed);
+}
+
+void App::Parts::open_document(const std::string& scenario,
+                               const GuestConsent& consent,
+                               Keeping keeping) {
+    if (!is_plain_text(scenario)) return notify(phrase("This file is not a scenario."));
+    workshop.open(scenario, consent, keeping);
     switch_to(workshop);
 }
 
@@ -218,7 +228,9 @@ void App::Parts::compose() {
     frame.scale =
         scale_for(size, has_audience || chosen.theme == Theme::projector || screen == &lesson);
     frame.theme = has_audience && chosen.theme == Theme::light ? Theme::projector : chosen.theme;
-    frame.title = "Glasslog";
+    frame.title =
+        screen == &workshop ? tr("%1 — Glasslog", tr(workshop.documents().title())) : "Glasslog";
+    frame.has_unsaved_work = workshop.documents().has_unsaved_work();
     frame.screen = screen_kind();
     frame.lesson = screen == &lesson ? lesson.name() : "";
     easing.is_reduced = chosen.is_motion_reduced;
@@ -304,14 +316,8 @@ void App::open_workshop() {
     parts_->show(Tab::workshop);
 }
 
-void App::resume_workshop() {
-    parts_->workshop.resume();
-    parts_->show(Tab::workshop);
-}
-
 void App::open_workshop(const std::string& scenario, const GuestConsent& consent) {
-    parts_->workshop.open(scenario, consent);
-    parts_->switch_to(parts_->workshop);
+    parts_->open_document(scenario, consent, Keeping::at_once);
 }
 
 void App::open_lesson(const std::string& name, std::optional<std::size_t> stop) {
@@ -322,8 +328,11 @@ void App::open_lesson_text(const std::string& scenario, std::optional<std::size_
     parts_->show_lesson(parts_->lesson.open_text(scenario), stop);
 }
 
-void App::open_scenario(const std::string& scenario) {
-    is_lesson_text(scenario) ? open_lesson_text(scenario) : open_workshop(scenario);
+// A document stays one, also if its last gesture was undone and only a narration is left.
+void App::open_scenario(const std::string& scenario, Keeping keeping) {
+    if (is_lesson_text(scenario) && workshop::Document::read(scenario).sections.empty())
+        return open_lesson_text(scenario);
+    parts_->open_document(scenario, {}, keeping);
 }
 
 void App::present() {

@@ -44,6 +44,9 @@ enum class Key : std::uint8_t {
 
 enum class Pointing : std::uint8_t { pointer, keyboard };
 
+// When a scenario that is opened in the workshop becomes one of the user's documents.
+enum class Keeping : std::uint8_t { at_once, when_changed };
+
 class App {
 public:
     // It begins with the start screen.
@@ -54,13 +57,10 @@ public:
 
     void open_start();
 
-    // Shows the workshop as the user has left it.
+    // Shows the workshop as the user has left it, also in an earlier visit.
     void open_workshop();
 
-    // As open_workshop(), but a new App continues with what an earlier one has stored.
-    void resume_workshop();
-
-    // Shows a scenario in the workshop. One with an error opens in the editor.
+    // Shows a scenario as a new document of the workshop. One with an error opens in the editor.
     void open_workshop(const std::string& scenario, const GuestConsent& consent = {});
 
     // Shows a staged lesson, twin or exercise, at a stop counted from 0, or at its start.
@@ -70,7 +70,7 @@ public:
     void open_lesson_text(const std::string& scenario, std::optional<std::size_t> stop = {});
 
     // Shows a scenario as a lesson if it is one, and otherwise in the workshop.
-    void open_scenario(const std::string& scenario);
+    void open_scenario(const std::string& scenario, Keeping keeping = Keeping::at_once);
 
     // Fills the screen, as Key::present does.
     void present();

@@ -27,6 +27,7 @@ struct Frame {
     std::vector<Panel> panels;  // they fill the window, and do not overlap
     std::string focused;       // the id of a control; the host scrolls it into view when it changes
     std::string announcement;  // a screen reader says it whenever it changes
+    bool has_unsaved_work = false;  // the host asks before it closes
 };
 
 }  // namespace glasslog::gui

@@ -3,6 +3,7 @@
 // What the screens need from the window or the browser that shows them.
 
 #include "gui/app/audience.hpp"
+#include "gui/app/document/store.hpp"
 #include "gui/scene/scene.hpp"
 #include "gui/stage/staged_cluster.hpp"
 
@@ -34,9 +35,12 @@ class Platform {
 public:
     virtual ~Platform() = default;
 
-    // These keep small texts between visits. An unknown key has an empty value.
+    // These keep small texts between visits, and share them with other windows or tabs. An unknown
+    // key has an empty value. store() returns false if the next visit will not find the value.
     virtual std::string load(const std::string& key) = 0;
-    virtual void store(const std::string& key, const std::string& value) = 0;
+    virtual bool store(const std::string& key, const std::string& value) = 0;
+
+    virtual DocumentStore& documents() = 0;
 
     virtual const std::vector<CourseEntry>& course() = 0;
 

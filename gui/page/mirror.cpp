@@ -148,6 +148,7 @@ std::string frame_json(const gui::Frame& frame) {
         .json("panels", json_array(frame.panels, panel_json))
         .text("focused", frame.focused)
         .text("announcement", frame.announcement)
+        .value("has_unsaved_work", frame.has_unsaved_work)
         .done();
 }
 

@@ -18,7 +18,13 @@ extern "C" {
 [[clang::import_module("page"), clang::import_name("load")]]
 char* script_load(const char* key, std::size_t size);
 [[clang::import_module("page"), clang::import_name("store")]]
-void script_store(const char* key, std::size_t key_size, const char* value, std::size_t size);
+bool script_store(const char* key, std::size_t key_size, const char* value, std::size_t size);
+[[clang::import_module("page"), clang::import_name("keys")]]
+char* script_keys();  // one in each line
+[[clang::import_module("page"), clang::import_name("load_for_tab")]]
+char* script_load_for_tab();
+[[clang::import_module("page"), clang::import_name("store_for_tab")]]
+void script_store_for_tab(const char* value, std::size_t size);
 [[clang::import_module("page"), clang::import_name("course")]]
 char* script_course();
 [[clang::import_module("page"), clang::import_name("lesson_text")]]
@@ -52,15 +58,58 @@ std::string take_from_script(char* text) {
     return owned.get();
 }
 
+// Each document has a key of the browser's storage. A browser has no lock for it, but only a
+// gesture writes, and the user makes those in one tab at a time.
+class BrowserDocuments final : public gui::DocumentStore {
+public:
+    std::vector<std::string> names() override {
+        std::vector<std::string> all;
+        for (const std::string& key : gui::split(take_from_script(script_keys()), '\n')) {
+            if (key.starts_with(prefix)) all.push_back(key.substr(prefix.size()));
+        }
+        return all;
+    }
+
+    std::string read(const std::string& name) override {
+        const std::string key = std::string(prefix) + name;
+        return take_from_script(script_load(key.data(), key.size()));
+    }
+
+    Expected<bool, Phrase> replace(const gui::StoredDocument& known,
+                                   const std::string& text) override {
+        if (read(known.name) != known.text) return false;
+        const std::string key = std::string(prefix) + known.name;
+        if (script_store(key.data(), key.size(), text.data(), text.size())) return true;
+        return Unexpected{phrase("this browser refuses to store it")};
+    }
+
+    void remember(const gui::StoredDocument& document) override {
+        const std::string both = document.name + '\n' + document.text;
+        script_store_for_tab(both.data(), both.size());
+    }
+
+    gui::StoredDocument recall() override {
+        const std::string both = take_from_script(script_load_for_tab());
+        const std::size_t end = both.find('\n');
+        if (end == both.npos) return {};
+        return {both.substr(0, end), both.substr(end + 1)};
+    }
+
+private:
+    static constexpr std::string_view prefix = "document/";
+};
+
 class BrowserPlatform final : public gui::Platform {
 public:
     std::string load(const std::string& key) override {
         return take_from_script(script_load(key.data(), key.size()));
     }
 
-    void store(const std::string& key, const std::string& value) override {
-        script_store(key.data(), key.size(), value.data(), value.size());
+    bool store(const std::string& key, const std::string& value) override {
+        return script_store(key.data(), key.size(), value.data(), value.size());
     }
+
+    gui::DocumentStore& documents() override { return documents_; }
 
     const std::vector<gui::CourseEntry>& course() override { return course_; }
 
@@ -106,6 +155,7 @@ public:
     bool can_start_cluster() const override { return false; }
 
 private:
+    BrowserDocuments documents_;
     std::vector<gui::CourseEntry> course_ = course_in(take_from_script(script_course()));
 };
 
@@ -176,7 +226,7 @@ void open_start(Screens* self) {
 
 [[clang::export_name("screens_open_workshop")]]
 void open_workshop(Screens* self) {
-    self->app.resume_workshop();
+    self->app.open_workshop();
 }
 
 [[clang::export_name("screens_open_new_workshop")]]
@@ -193,6 +243,12 @@ void open_cluster(Screens* self) {
 
 void open_on_stage(const char* text, std::size_t size, Screens* self) {
     self->app.open_scenario({text, size});
+}
+
+[[clang::export_name("screens_open_link")]]
+
+void open_link(const char* text, std::size_t size, Screens* self) {
+    self->app.open_scenario({text, size}, gui::Keeping::when_changed);
 }
 
 [[clang::export_name("screens_open_lesson")]]

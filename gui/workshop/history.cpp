@@ -4,6 +4,7 @@
 #include "gui/workshop/text/whole_time.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace glasslog::gui::workshop {
@@ -18,10 +19,104 @@ Instant tick_before(const Move& move) {
     return tick_at_or_before(move.time - Duration::nanoseconds(1));
 }
 
+std::int64_t stored_time(Instant time) {
+    return (tick_at_or_after(time) - Instant()).milliseconds();
+}
+
+Instant restored_time(std::int64_t milliseconds) {
+    return Instant() + Duration::milliseconds(std::min(milliseconds, run_max.milliseconds()));
+}
+
+// Branches are compared by the parts that they share, so equal texts must become one part again.
+void share_parts(Script& script, const Script& other) {
+    const auto texts_of = [](const Outline& one) {
+        return std::tie(one.above, one.before_end, one.after_end);
+    };
+    if (texts_of(*script.outline) != texts_of(*other.outline)) return;
+    script.outline = other.outline;
+    for (std::size_t i = 0; i < std::min(script.moves.size(), other.moves.size()); ++i) {
+        if (script.moves[i]->lines != other.moves[i]->lines) return;
+        script.moves[i] = other.moves[i];
+    }
+}
+
+bool has_same_lines(const Script& one, const Script& other) {
+    const Instant end = std::max(one.end, other.end);
+    return one.text(end) == other.text(end);
+}
+
 }  // namespace
 
 History::History(Script script, Instant edge) {
     branches_.push_back({std::move(script), edge});
+}
+
+// What was undone is stored as done, with the number of steps to undo again.
+std::vector<Section> History::sections() const {
+    using Kind = Section::Kind;
+    if (branches_.size() == 1 && branches_[0].rewrites.empty() && !can_redo()) return {};
+    History whole = *this;
+    while (whole.can_redo())
+        whole.redo(whole.edge());
+    std::vector<Section> all;
+    for (const Branch& one : whole.branches_) {
+        all.push_back(
+            {Kind::branch,
+             {stored_time(one.edge), stored_time(one.fork_time), std::int64_t(one.inherited_count)},
+             one.script.text(one.script.last_move_time())});
+        for (const auto& [before, move_count] : one.rewrites) {
+            all.push_back(
+                {Kind::rewrite,
+                 {stored_time(before.edge), stored_time(before.time), std::int64_t(move_count)},
+                 before.script.text(before.script.last_move_time())});
+        }
+    }
+    all.push_back({Kind::position, {std::int64_t(whole.current_), std::ssize(undone_)}});
+    return all;
+}
+
+std::optional<History> History::restored(const Script& script,
+                                         const std::vector<Section>& sections) {
+    const Instant time = script.last_move_time();
+    History history(script, time);
+    history.branches_.clear();
+    std::vector<Script> known{script};
+    for (const Section& section : sections) {
+        if (!history.restore(section, known)) return std::nullopt;
+    }
+    if (history.branches_.empty()) return History(script, time);
+    if (!has_same_lines(history.script(), script))
+        history.rewrite({script, time, time}, history.edge());
+    return history;
+}
+
+bool History::restore(const Section& section, std::vector<Script>& known) {
+    using Kind = Section::Kind;
+    const std::vector<std::int64_t>& numbers = section.numbers;
+    if (section.kind == Kind::draft) return true;
+    if (section.kind == Kind::position) {
+        if (numbers.size() != 2 || numbers[0] >= std::ssize(branches_)) return false;
+        current_ = std::size_t(numbers[0]);
+        for (std::int64_t i = 0; i < numbers[1] && can_undo(); ++i)
+            undo(edge());
+        return true;
+    }
+    if (section.kind == Kind::unknown || numbers.size() != 3) return false;
+    auto read = Script::read(section.text, known.front().outline->consent);
+    if (!read) return false;
+    for (const Script& other : known)
+        share_parts(*read, other);
+    known.push_back(*read);
+    const Instant last = std::max(restored_time(numbers[0]), read->last_move_time());
+    const Instant time = std::min(restored_time(numbers[1]), last);
+    const auto count = std::size_t(numbers[2]);
+    if (section.kind == Kind::branch) {
+        branches_.push_back({std::move(*read), last, time, count});
+        return branches_.size() <= branches_max;
+    }
+    if (branches_.empty() || branches_.back().rewrites.size() == rewrites_max) return false;
+    branches_.back().rewrites.push_back({{std::move(*read), last, time}, count});
+    return true;
 }
 
 void History::reach(Instant time) {

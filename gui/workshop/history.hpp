@@ -3,6 +3,7 @@
 // The scripts of the workshop: one for each branch, and what undo and redo need. It runs nothing.
 // Each function that changes the past returns the time to which the run must go.
 
+#include "gui/workshop/text/appendix.hpp"
 #include "gui/workshop/text/script.hpp"
 
 #include <deque>
@@ -21,6 +22,14 @@ struct Version {
 class History {
 public:
     History(Script script, Instant edge);
+
+    // The opposite of sections(). `script` is the scenario above them; if somebody has edited it,
+    // undo brings back the stored one. The result is empty if a section is damaged.
+    static std::optional<History> restored(const Script& script,
+                                           const std::vector<Section>& sections);
+
+    // Returns all branches, with what undo and redo need. It is empty if script() says it all.
+    std::vector<Section> sections() const;
 
     const Script& script() const { return branches_[current_].script; }
 
@@ -70,6 +79,7 @@ private:
         bool has_forked = false;
     };
 
+    bool restore(const Section& section, std::vector<Script>& known);
     void fork(Instant time);
     void append(MovePtr move);
     Instant replace(Version version, Instant now);

@@ -43,9 +43,9 @@ struct Workshop::Parts {
         std::optional<Narration> narration;
     };
 
-    explicit Parts(const workshop::Script& script)
-        : history(script, script.last_move_time()), layer(layer_of(script)) {
-        passes_stops = !script.moves.empty();
+    explicit Parts(workshop::History given)
+        : history(std::move(given)), layer(layer_of(history.script())) {
+        passes_stops = history.can_undo() || history.edge() > Instant();
         restart({history.edge(), passes_stops ? std::nullopt : std::optional<std::size_t>(0)});
     }
 
@@ -148,8 +148,15 @@ Workshop::~Workshop() = default;
 
 Expected<std::unique_ptr<Workshop>, InputError> Workshop::open(const std::string& scenario,
                                                                const GuestConsent& consent) {
-    const workshop::Script script = TRY(workshop::Script::read(scenario, consent));
-    return std::unique_ptr<Workshop>(new Workshop(std::make_unique<Parts>(script)));
+    const auto document = workshop::Document::read(scenario);
+    workshop::Script script = TRY(workshop::Script::read(document.scenario, consent));
+    auto history = workshop::History::restored(script, document.sections);
+    if (!history) {
+        // A damaged appendix stays in the text as comments, where the user can find it.
+        script = TRY(workshop::Script::read(scenario, consent));
+        history.emplace(script, script.last_move_time());
+    }
+    return std::unique_ptr<Workshop>(new Workshop(std::make_unique<Parts>(std::move(*history))));
 }
 
 Progress Workshop::advance(Duration elapsed) {
@@ -323,6 +330,16 @@ int Workshop::min_in_sync_replicas(const std::string& topic) const {
 std::string Workshop::text() const {
     const std::string written = parts_->history.script().text(edge());
     return parts_->title ? workshop::with_title(written, *parts_->title) : written;
+}
+
+std::string Workshop::document(const std::optional<std::string>& draft) const {
+    workshop::Document whole{text(), parts_->history.sections()};
+    for (workshop::Section& section : whole.sections) {
+        if (parts_->title && !section.text.empty())
+            section.text = workshop::with_title(section.text, *parts_->title);
+    }
+    if (draft) whole.sections.push_back({workshop::Section::Kind::draft, {}, *draft});
+    return whole.text();
 }
 
 Bilingual Workshop::title() const {

@@ -40,7 +40,7 @@ std::string first_workshop_scenario();
 class Workshop final : public StagedCluster {
 public:
     // A scenario with `branch` lines opens at its last one, and others open once their cluster is
-    // ready. It catches up to there first.
+    // ready. It catches up to there first. A document() also gets back its history.
     static Expected<std::unique_ptr<Workshop>, InputError> open(const std::string& scenario,
                                                                 const GuestConsent& consent = {});
     ~Workshop() override;
@@ -107,6 +107,10 @@ public:
     // Returns a scenario for `glasslog sim run`, which ends at edge(), or later if the text
     // that was opened says so.
     std::string text() const;
+
+    // Returns text(), followed by comments with the other branches, undo, redo and this text of
+    // the editor; see gui/workshop/text/appendix.hpp.
+    std::string document(const std::optional<std::string>& draft) const;
 
     // Returns the parsed scenario, without the gestures.
     const sim::Scenario& scenario() const;

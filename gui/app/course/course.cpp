@@ -42,7 +42,11 @@ int part_of(const CourseEntry& entry) {
 }
 
 Course::Course(Platform& platform) : platform_(platform) {
-    for (std::string& name : split(platform.load(finished_key), ' '))
+    read_marks();
+}
+
+void Course::read_marks() {
+    for (std::string& name : split(platform_.load(finished_key), ' '))
         finished_.insert(std::move(name));
 }
 
@@ -91,9 +95,10 @@ std::vector<const CourseEntry*> Course::search(const std::string& query) const {
     return found;
 }
 
-void Course::mark_finished(const std::string& name) {
-    if (find(name) == nullptr || !finished_.insert(name).second) return;
-    platform_.store(finished_key, join({finished_.begin(), finished_.end()}, " "));
+bool Course::mark_finished(const std::string& name) {
+    if (find(name) == nullptr || !finished_.insert(name).second) return true;
+    read_marks();  // Another window or tab may have added some.
+    return platform_.store(finished_key, join({finished_.begin(), finished_.end()}, " "));
 }
 
 }  // namespace glasslog::gui

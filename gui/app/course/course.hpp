@@ -55,9 +55,12 @@ public:
 
     bool is_finished(const std::string& name) const { return finished_.contains(name); }
 
-    void mark_finished(const std::string& name);
+    // Returns false, once, if the mark cannot be stored.
+    bool mark_finished(const std::string& name);
 
 private:
+    void read_marks();
+
     Platform& platform_;
     std::set<std::string> finished_;
 };

@@ -116,8 +116,10 @@ std::string LessonRun::text_with(const trace::SettingChange& offer) const {
     return changed + "change " + offer.text + "\n";
 }
 
-std::string LessonRun::text_without_solution() const {
-    sim::Scenario scenario = workshop_->scenario();
+std::string without_solution(const std::string& text) {
+    const auto script = workshop::Script::read(text);
+    if (!script) return text;
+    sim::Scenario scenario = script->scenario();
     scenario.about.clear();
     scenario.about_pt.clear();
     scenario.homework.clear();

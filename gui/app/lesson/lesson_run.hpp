@@ -18,6 +18,10 @@ enum class LessonKind : std::uint8_t { lesson, twin, exercise };
 // True if the scenario is staged and narrated, and has no gestures of the workshop.
 bool is_lesson_text(const std::string& scenario);
 
+// Returns the scenario without its explanation, speaker's notes, homework and comments. One that
+// cannot be parsed is returned as it is.
+std::string without_solution(const std::string& text);
+
 class LessonRun {
 public:
     // What `glasslog sim run` would say about the scenario.
@@ -44,9 +48,6 @@ public:
     // Returns the scenario with this offer in place of the taken one. The other `change` lines
     // belong to the exercise itself, and stay, as they do for `glasslog sim course grade`.
     std::string text_with(const trace::SettingChange& offer) const;
-
-    // Returns the scenario without its explanation, speaker's notes, homework and comments.
-    std::string text_without_solution() const;
 
     // Returns the index of the offer with which an exercise runs, which is its last change.
     std::optional<std::size_t> taken_offer() const;

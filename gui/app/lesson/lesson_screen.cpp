@@ -10,6 +10,7 @@ namespace glasslog::gui {
 namespace {
 
 constexpr Duration turnout_interval = Duration::milliseconds(200);
+constexpr const char* offers_question = tr_later("Which change prevents this?");
 constexpr std::string_view twin_folder = "twins/";
 constexpr std::string_view exercise_folder = "exercises/";
 
@@ -45,7 +46,7 @@ Expected<void, Phrase> LessonScreen::play(const std::string& scenario) {
     run_ = std::move(*opened);
     previous_.reset();
     answers_.clear();
-    save_sheet_.close();
+    hand_in_sheet_.close();
     stage_.show(&run_->workshop(), run_->workshop().first_layer());
     if (poll_.is_inviting()) toggle_invitation();
     navigator_.move_focus("continue");
@@ -61,7 +62,10 @@ Progress LessonScreen::advance(Duration elapsed) {
     Progress progress = run_->advance(elapsed);
     if (const auto offer = run_->taken_offer(); offer && is_choosing_offer())
         failed_offers_.insert(*offer);
-    if (run_->is_at_end() && !is_choosing_offer()) course_.mark_finished(name_);
+    if (run_->is_at_end() && !is_choosing_offer() && !course_.mark_finished(name_))
+        navigator_.notify(
+            phrase("Your progress cannot be stored, so the next visit will not know this lesson as "
+                   "finished."));
     if (poll_.is_open()) {
         if (poll_.follow(ballot())) progress.has_changed = true;
         progress.wait = std::min(progress.wait, turnout_interval);
@@ -106,45 +110,40 @@ void LessonScreen::leave_for_workshop() {
 // The QR code needs the whole screen to be scanned from the last row.
 void LessonScreen::toggle_invitation() {
     navigator_.close_sheet();
-    save_sheet_.close();
+    hand_in_sheet_.close();
     stage_.view.selected.reset();
     poll_.toggle_invitation();
 }
 
+std::string LessonScreen::file_name() const {
+    return name_.empty() ? file_name_for(run_->head().title) : name_.substr(name_.rfind('/') + 1);
+}
+
 void LessonScreen::save() {
-    const std::string name =
-        name_.empty() ? file_name_for(run_->head().title) : name_.substr(name_.rfind('/') + 1);
-    const std::optional<std::size_t> offer = run_->taken_offer();
-    if (!offer) return navigator_.platform().save_scenario(run_->text(), name);
+    if (!chosen_offer()) return navigator_.platform().save_scenario(run_->text(), file_name());
     stage_.view.selected.reset();
-    const auto sign = [this, name, text = answer_text(*offer)](const std::string& student) {
-        student_ = student;
-        // A browser or a learning platform may rename the file.
-        const std::string signature = student.empty() ? "" : "# " + file_name_for(student) + "\n";
-        navigator_.platform().save_scenario(signature + text, file_name_for(name + " " + student));
-    };
-    save_sheet_.open({.id = "answer",
-                      .field = "student",
-                      .heading = tr_both("Your answer"),
-                      .sentence = run_->offer_name(*offer),
-                      .label = tr_both("Your name"),
-                      .placeholder = tr_both("Your name"),
-                      .typed = student_,
-                      .save = sign});
+    hand_in_sheet_.open();
+}
+
+// A browser or a learning platform may rename the file, so it has the name of the student too.
+void LessonScreen::save_answer(const std::string& student) {
+    const std::string signature = student.empty() ? "" : "# " + file_name_for(student) + "\n";
+    navigator_.platform().save_scenario(signature + answer_text(*chosen_offer()),
+                                        file_name_for(file_name() + " " + student));
 }
 
 // An installed exercise needs only its name, but nobody could replay a teacher's own by that. The
 // texts are compared, because an answer that was opened from a file has no name.
 std::string LessonScreen::answer_text(std::size_t offer) const {
     Platform& platform = navigator_.platform();
+    const std::string text = run_->text_with(run_->head().offers[offer]);
     const std::string change = "change " + run_->head().offers[offer].text + "\n";
     for (const CourseEntry& entry : platform.course()) {
         if (!entry.name.starts_with(exercise_folder)) continue;
         const auto installed = platform.lesson_text(entry.name);
-        if (installed && *installed + change == run_->text())
-            return "from " + entry.name + "\n" + change;
+        if (installed && *installed + change == text) return "from " + entry.name + "\n" + change;
     }
-    return run_->text_without_solution();
+    return without_solution(text);
 }
 
 // Some remote controls send the arrows for up and down, which otherwise scroll.
@@ -170,7 +169,7 @@ bool LessonScreen::key(Key key) {
     else if (is_onward)
         go_on();
     else
-        return key == Key::escape && (stage_.escape() || save_sheet_.close());
+        return key == Key::escape && (stage_.escape() || hand_in_sheet_.close());
     return true;
 }
 
@@ -202,6 +201,14 @@ std::optional<std::size_t> LessonScreen::answer() const {
     return found == answers_.end() ? std::nullopt : std::optional(found->second);
 }
 
+// The change that the user has selected counts, even if another one has run last.
+std::optional<std::size_t> LessonScreen::chosen_offer() const {
+    const auto found = answers_.find(offers_question);
+    return found == answers_.end() || run_->kind() != LessonKind::exercise
+               ? run_->taken_offer()
+               : std::optional(found->second);
+}
+
 BandSentence LessonScreen::sentence(const Translator& tr) const {
     if (const LessonRun::Result* const result = run_->result())
         return run_->sentence_about(*result, tr);
@@ -229,7 +236,7 @@ ClassBallot LessonScreen::ballot() const {
         .sentence = {sentence(Language::english).text, sentence(Language::portuguese).text}};
     const Narration* const narration = run_->workshop().narration();
     if (is_choosing_offer()) {
-        ballot.question = tr_both("Which change prevents this?");
+        ballot.question = tr_both(offers_question);
         for (std::size_t i = 0; i < run_->head().offers.size(); ++i)
             ballot.choices.push_back(run_->offer_name(i));
     } else if (run_->result() == nullptr && narration != nullptr && narration->question) {
@@ -384,7 +391,9 @@ void LessonScreen::lay_out_bars(Composer& composer) {
 }
 
 void LessonScreen::lay_out_sheet(Composer& composer) {
-    stage_.view.selected ? stage_.lay_out_why(composer, name_) : save_sheet_.lay_out(composer);
+    if (stage_.view.selected) return stage_.lay_out_why(composer, name_);
+    if (const auto offer = chosen_offer())
+        hand_in_sheet_.lay_out(composer, run_->offer_name(*offer));
 }
 
 void LessonScreen::lay_out_body(Composer& composer) {

@@ -5,9 +5,9 @@
 
 #include "gui/app/course/course.hpp"
 #include "gui/app/lesson/class_poll.hpp"
+#include "gui/app/lesson/hand_in_sheet.hpp"
 #include "gui/app/lesson/header.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
-#include "gui/app/parts/save_sheet.hpp"
 #include "gui/app/parts/stage_pane.hpp"
 
 #include <map>
@@ -22,7 +22,7 @@ public:
           course_(course),
           stage_(navigator, Tools::none),
           poll_(navigator),
-          save_sheet_(navigator) {}
+          hand_in_sheet_(navigator, [this](const std::string& student) { save_answer(student); }) {}
 
     // The screen may be shown only after one of these has succeeded. `name` is that of an entry of
     // the course, or of its twin.
@@ -59,7 +59,9 @@ private:
     void open_twin();
     void leave_for_workshop();
     void toggle_invitation();
+    std::string file_name() const;
     void save();
+    void save_answer(const std::string& student);
     std::string answer_text(std::size_t offer) const;
 
     LessonPlace place() const;
@@ -67,6 +69,7 @@ private:
     bool is_choosing_offer() const;
     bool is_solved() const;
     std::optional<std::size_t> answer() const;
+    std::optional<std::size_t> chosen_offer() const;
     BandSentence sentence(const Translator& tr) const;
     std::string advice(const Translator& tr) const;
     ClassBallot ballot() const;
@@ -86,8 +89,7 @@ private:
     std::set<std::size_t> failed_offers_;
     StagePane stage_;
     ClassPoll poll_;
-    SaveSheet save_sheet_;
-    std::string student_;  // It is not stored, because students share computers.
+    HandInSheet hand_in_sheet_;
 };
 
 }  // namespace glasslog::gui

@@ -12,6 +12,10 @@ std::string in_lower_case(std::string text) {
     return text;
 }
 
+bool is_plain_text(const std::string& bytes) {
+    return bytes.find('\0') == bytes.npos;
+}
+
 std::string file_name_for(const std::string& title) {
     constexpr std::size_t name_bytes_max = 80;
     std::string plain = in_lower_case(title);

@@ -9,6 +9,9 @@ namespace glasslog::gui {
 // Changes only the letters of ASCII.
 std::string in_lower_case(std::string text);
 
+// False for the bytes of a picture, or of another file that is no text.
+bool is_plain_text(const std::string& bytes);
+
 // "O que é o Kafka?" becomes "o-que-é-o-kafka".
 std::string file_name_for(const std::string& title);
 

@@ -12,6 +12,8 @@ namespace {
 
 constexpr double top_bar_height = 56;
 constexpr double top_control_height = 34;
+constexpr double tabs_width = 300;
+constexpr double document_width = 230;  // what the commands of the stage leave for the document
 
 Options layer_options(const std::string& id, StagePane& stage, const Translator& tr) {
     return {id,
@@ -60,12 +62,16 @@ public:
         free_ = {margin, 11, width - 2 * margin, top_control_height};
     }
 
-    void draw(Tab tab, StagePane* stage, const std::function<void()>& back) {
+    // On a phone, an icon for the document takes the place of the logo.
+    void draw(Tab tab, StagePane* stage, const TopBarExtras& extras) {
         const Box menu = take_right(40, 0);
-        back ? add_back(back) : draw_logo();
+        const bool has_icon = extras.document != nullptr && width_ < narrow_width;
+        if (extras.back) add_back(extras.back);
+        if (has_icon) add_document_icon(*extras.document);
+        if (!extras.back && !has_icon) draw_logo();
         add_tabs(tab);
         if (stage != nullptr)
-            add_stage_commands(*stage);
+            add_stage_commands(*stage, has_icon ? nullptr : extras.document);
         else
             add_languages();
         add_menu_button(surface_, menu, navigator_);
@@ -108,9 +114,60 @@ private:
                      [&navigator = navigator_](std::size_t index) { navigator.show(Tab(index)); },
                      15};
         if (tabs.width() > free_.width - 8) tabs.texts.pop_back();
-        const double width = std::min(std::max(354.0, tabs.width()), free_.width - 8);
+        const double width = std::min(std::max(tabs_width, tabs.width()), free_.width - 8);
         add_options(surface_, {free_.x, free_.y, width, free_.height}, tabs);
         free_ = free_.adjusted(width + 16, 0, 0, 0);
+    }
+
+    std::string state_text(const DocumentButton& document) const {
+        if (document.state == Documents::State::unchanged) return {};
+        return document.state == Documents::State::saved ? surface_.tr("Saved")
+                                                         : surface_.tr("Not saved");
+    }
+
+    Control document_control(const DocumentButton& document, Box box) const {
+        return {.id = "document",
+                .box = box,
+                .name = surface_.tr("Document: %1", document.title),
+                .value = state_text(document),
+                .is_on = document.is_open,
+                .press = document.press};
+    }
+
+    void add_document_icon(const DocumentButton& document) {
+        const Box box{free_.x, free_.y, 34, free_.height};
+        const bool is_unsaved = document.state == Documents::State::unsaved;
+        add_button(surface_,
+                   document_control(document, box),
+                   {ButtonStyle::plain, is_unsaved ? Icon::warning : Icon::folder, ""});
+        free_ = free_.adjusted(box.width + 8, 0, 0, 0);
+    }
+
+    // The title comes before the word "Saved", which leaves only its sign where there is no room.
+    void add_document(const DocumentButton& document) {
+        constexpr double sign_width = 30;
+        constexpr double title_width_min = 150;
+        const bool is_saved = document.state == Documents::State::saved;
+        const Box room = free_.adjusted(0, 0, -10, 0);
+        ButtonFace face{ButtonStyle::link, Icon::down, document.title};
+        const double wanted = std::ceil(button_width(document.title, face)) + 4;
+        std::string state = state_text(document);
+        const double needed = is_saved ? wanted : std::min(wanted, title_width_min);
+        if (needed + sign_width + type::label.width(state) > room.width) state.clear();
+        const double width = std::min(wanted, room.width - sign_width - type::label.width(state));
+        if (width < wanted)
+            face.text = type::action.elide(document.title, width - button_width("", face) - 4);
+        const Box box{room.x, room.y, width, room.height};
+        add_button(surface_, document_control(document, box), face);
+        if (document.state == Documents::State::unchanged) return;
+        const Color color = is_saved ? Color::good : Color::harm;
+        const Point sign(box.right() + 14, box.center().y);
+        draw_icon(surface_.scene, is_saved ? Icon::check : Icon::warning, sign, color, 17);
+        if (state.empty()) return;
+        draw_text(surface_.scene,
+                  sign + Point(13, 0),
+                  state,
+                  is_saved ? type::label : type::label.in(color));
     }
 
     void add_languages() {
@@ -118,10 +175,12 @@ private:
         if (free_.width > 194) add_options(surface_, take_right(184, 10), languages);
     }
 
-    void add_stage_commands(StagePane& stage) {
+    void add_stage_commands(StagePane& stage, const DocumentButton* document) {
         const Translator& tr = surface_.tr;
         const Options layers = layer_options("layer", stage, tr);
-        const double layers_width = layers.width() + type::label.width(layers.name) + 34;
+        const double beside =
+            document != nullptr ? document_width : type::label.width(layers.name) + 10;
+        const double layers_width = layers.width() + beside + 24;
         std::vector<Control> buttons{
             {.id = "present",
              .name = present_text(navigator_, tr),
@@ -134,12 +193,14 @@ private:
             if (width + 10 + layers_width > free_.width) break;
             button.box = take_right(width, 10);
         }
-        if (layers_width <= free_.width) {
-            const Box box =
-                take_right(layers.width(), std::clamp(free_.width - layers_width, 24.0, 56.0));
-            draw_text(surface_.scene, {box.x - 10, 28}, layers.name, type::label.right_aligned());
-            add_options(surface_, box, layers);
-        }
+        const Box choice = layers_width <= free_.width ? take_right(layers.width(), 24) : Box();
+        if (document != nullptr) add_document(*document);
+        if (!choice.empty()) add_options(surface_, choice, layers);
+        if (!choice.empty() && document == nullptr)
+            draw_text(surface_.scene,
+                      {choice.x - 10, 28},
+                      layers.name,
+                      type::label.right_aligned());
         if (!buttons[1].box.empty()) add_button(surface_, buttons[1]);
         if (!buttons[0].box.empty()) add_button(surface_, buttons[0], {ButtonStyle::main});
     }
@@ -149,30 +210,6 @@ private:
     double width_;
     Box free_;
 };
-
-void add_menu_entry(Surface& surface, Box box, const MenuEntry& entry, Navigator& navigator) {
-    const std::string id = "menu/" + entry.id;
-    const Color color = entry.refusal.empty() ? Color::text : Color::text_soft;
-    if (surface.hovered == id) surface.scene.rectangle(box, Look::solid(Color::well, 10));
-    draw_icon(surface.scene,
-              entry.icon,
-              {box.x + 20, box.center().y},
-              entry.refusal.empty() ? Color::accent : color,
-              20);
-    draw_text(surface.scene,
-              {box.x + 44, box.center().y},
-              entry.text,
-              {color, 15, Weight::medium},
-              box.width - 48);
-    surface.add({.id = id,
-                 .box = box,
-                 .name = entry.text,
-                 .refusal = entry.refusal,
-                 .press = [&navigator, run = entry.run] {
-                     navigator.toggle_menu();
-                     run();
-                 }});
-}
 
 // Returns the y below the options.
 double add_labelled_options(Surface& surface, Box box, const Options& options) {
@@ -194,8 +231,9 @@ double draw_menu(Surface& surface, Size size, Navigator& navigator, Screen& scre
     Box box{sheet_margin, 0, size.width - 2 * sheet_margin, 38};
     if (screen.stage().view.tools >= Tools::real && !screen.stage().is_empty())
         box.y = add_labelled_options(surface, box, layer_options("menu/layer", screen.stage(), tr));
-    for (const MenuEntry& entry : entries) {
-        add_menu_entry(surface, box.adjusted(-10, 0, 10, 0), entry, navigator);
+    for (MenuEntry& entry : entries) {
+        entry.id = "menu/" + entry.id;
+        add_menu_entry(surface, box, entry, [&navigator] { navigator.toggle_menu(); });
         box.y += box.height;
     }
     draw_rule(surface.scene, {box.x, box.y + 8, box.width, 1});
@@ -227,11 +265,11 @@ void add_top_bar(Composer& composer,
                  Navigator& navigator,
                  Tab tab,
                  StagePane* stage,
-                 const std::function<void()>& back) {
+                 const TopBarExtras& extras) {
     const Box place = composer.take_top(top_bar_height);
     composer.add({"top", "Glasslog", place}, Color::card, [&](Surface& surface, Size size) {
         draw_rule(surface.scene, {0, size.height - 1, size.width, 1});
-        TopBar(surface, navigator, size.width).draw(tab, stage, back);
+        TopBar(surface, navigator, size.width).draw(tab, stage, extras);
         return size.height;
     });
 }
@@ -244,6 +282,30 @@ void add_menu_button(Surface& surface, Box box, Navigator& navigator) {
                 .is_on = navigator.is_menu_open(),
                 .press = [&navigator] { navigator.toggle_menu(); }},
                {ButtonStyle::plain, Icon::menu, ""});
+}
+
+void add_menu_entry(Surface& surface,
+                    Box box,
+                    const MenuEntry& entry,
+                    const std::function<void()>& close) {
+    box = box.adjusted(-10, 0, 10, 0);
+    const Color color = entry.refusal.empty() ? Color::text : Color::text_soft;
+    const Letters letters{color, 15, Weight::medium};
+    if (surface.hovered == entry.id) surface.scene.rectangle(box, Look::solid(Color::well, 10));
+    draw_icon(surface.scene,
+              entry.icon,
+              {box.x + 20, box.center().y},
+              entry.refusal.empty() ? Color::accent : color,
+              20);
+    draw_text(surface.scene, {box.x + 44, box.center().y}, entry.text, letters, box.width - 48);
+    surface.add({.id = entry.id,
+                 .box = box,
+                 .name = entry.text,
+                 .refusal = entry.refusal,
+                 .press = [close, run = entry.run] {
+                     if (close) close();
+                     run();
+                 }});
 }
 
 void add_menu(Composer& composer, Navigator& navigator, Screen& screen) {

@@ -77,7 +77,7 @@ double EditorSheet::add_footer(Surface& surface, Size size) {
         error_   ? editor_error_text(*error_, tr)
         : draft_ ? tr("Your changes run from the start.")
                  : tr("Each gesture adds a line. Edit the text, or choose "
-                      "“Save the scenario…” in the menu and repeat the run with glasslog sim run.");
+                      "“Save a copy…” in the menu and repeat the run with glasslog sim run.");
     Box box{16, size.height - (draft_ ? 60 : 12), size.width - 32, 0};
     box.y -= double(letters.wrap(text, box.width).size()) * letters.line_height();
     add_paragraph(surface, "editor/note", box, text, letters);

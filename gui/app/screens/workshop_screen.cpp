@@ -8,16 +8,14 @@
 #include "gui/app/screens/outage.hpp"
 #include "gui/controls/shapes.hpp"
 #include "gui/controls/widgets.hpp"
+#include "gui/workshop/text/appendix.hpp"
 #include "gui/workshop/text/rewrites.hpp"
-#include "sim/checkers/parse.hpp"
 
 #include <algorithm>
 
 namespace glasslog::gui {
 namespace {
 
-constexpr const char* stored_scenario_key = "workshop";
-constexpr const char* stored_draft_key = "workshop-draft";
 constexpr double wide_bar_width = 900;
 
 // The stage holds the whole cluster for each of these, which would otherwise look like an outage.
@@ -44,74 +42,75 @@ WorkshopScreen::WorkshopScreen(Navigator& navigator)
       stage_(navigator, Tools::workshop, [this](const Part& part) { open_settings(part); }),
       settings_(stage_),
       editor_([this](const std::string& scenario) { run_text(scenario); }),
-      save_sheet_(navigator) {}
+      documents_(navigator),
+      document_sheet_(navigator,
+                      documents_,
+                      {.commands = [this](const Translator& tr) { return document_commands(tr); },
+                       .open =
+                           [this](const StoredDocument& document) {
+                               save_changes();
+                               show_document(documents_.open(document));
+                           },
+                       .rename = [this](const std::string& title) { rename(title); }}) {}
 
 void WorkshopScreen::prepare() {
     if (workshop_) return;
-    auto first = Workshop::open(first_workshop_scenario());
-    CHECK(bool(first));
-    adopt(std::move(*first));
+    if (const auto last = documents_.resume()) return show_document(*last);
+    open(first_workshop_scenario(), {}, Keeping::when_changed);
 }
 
-void WorkshopScreen::open(const std::string& scenario, const GuestConsent& consent) {
-    if (auto opened = Workshop::open(scenario, consent)) return adopt(std::move(*opened));
-    prepare();
+void WorkshopScreen::open(const std::string& scenario,
+                          const GuestConsent& consent,
+                          Keeping keeping) {
+    save_changes();
+    documents_.begin(scenario);
+    show_document(scenario, consent);
+    if (keeping == Keeping::at_once) save();
+}
+
+// A text that cannot run becomes the draft of a new document, so that its own file stays as it is.
+void WorkshopScreen::show_document(const std::string& text, const GuestConsent& consent) {
+    const auto document = workshop::Document::read(text);
+    std::optional<std::string> draft = document.draft();
+    auto opened = Workshop::open(text, consent);
+    if (!opened) {
+        draft = document.scenario;
+        opened = Workshop::open(first_workshop_scenario());
+        CHECK(bool(opened));
+        documents_.begin(first_workshop_scenario());
+    }
+    adopt(std::move(*opened));
+    if (!draft) return;
     editor_.open();
-    editor_.edit(scenario);
+    editor_.edit(*draft);
+    saved_draft_ = editor_.draft();
 }
 
-void WorkshopScreen::resume() {
-    if (workshop_) return;
-    const Work stored = stored_work();
-    if (stored.scenario.empty()) return;
-    restore(stored);
-    last_work_ = {};
+void WorkshopScreen::save() {
+    saved_revision_ = workshop_->revision();
+    saved_draft_ = editor_.draft();
+    documents_.save(workshop_->document(saved_draft_));
 }
 
-WorkshopScreen::Work WorkshopScreen::stored_work() const {
-    Work work{navigator_.platform().load(stored_scenario_key)};
-    std::string draft = navigator_.platform().load(stored_draft_key);
-    if (!draft.empty()) work.draft = std::move(draft);
-    return work;
+void WorkshopScreen::save_changes() {
+    if (workshop_ && (saved_revision_ != workshop_->revision() || saved_draft_ != editor_.draft()))
+        save();
 }
 
-void WorkshopScreen::store_work() {
-    stored_revision_ = workshop_->revision();
-    stored_draft_ = editor_.draft();
-    // A trial with the cluster of a lesson must not cost the user the cluster that they have built.
-    if (back_to_lesson_ && !last_work_.scenario.empty() && !last_work_.is_from_lesson) return;
-    navigator_.platform().store(stored_scenario_key, workshop_->text());
-    navigator_.platform().store(stored_draft_key, stored_draft_.value_or(""));
-}
-
-void WorkshopScreen::restore(const Work& work) {
-    open(work.scenario);
-    is_restored_ = true;
-    if (!work.draft) return;
-    editor_.open();
-    editor_.edit(*work.draft);
-}
-
-// The scenario that is replaced stays in the menu, so that no work is lost.
 void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
-    if (!workshop_)
-        last_work_ = stored_work();
-    else if (is_restored_ || workshop_->can_undo() || editor_.draft())
-        last_work_ = {workshop_->text(), editor_.draft(), bool(back_to_lesson_)};
-    is_restored_ = false;
     suggestion_ = {};
     back_to_lesson_ = {};
     commentary_ = {};
     workshop_ = std::move(workshop);
     workshop_->pass_stops();
-    stored_revision_ = workshop_->revision();
-    stored_draft_.reset();
+    saved_revision_ = workshop_->revision();
+    saved_draft_.reset();
     const bool has_replicas = workshop_->model().draws(StageDetail::replicas);
     stage_.show(
         workshop_.get(),
         std::max(workshop_->first_layer(), has_replicas ? Layer::replicas : Layer::records));
     settings_.close();
-    save_sheet_.close();
+    document_sheet_.close();
     editor_.discard();
     moments_.clear();
 }
@@ -120,10 +119,9 @@ void WorkshopScreen::adopt(std::unique_ptr<Workshop> workshop) {
 // drawn as an icon has only filler for a value.
 void WorkshopScreen::continue_lesson(std::unique_ptr<Workshop> workshop,
                                      const LessonPlace& origin) {
-    // Trying a second step must not push the user's own cluster out of the menu.
-    Work own = back_to_lesson_ && !last_work_.is_from_lesson ? last_work_ : Work();
+    save_changes();
+    documents_.begin(workshop->text());
     adopt(std::move(workshop));
-    if (!own.scenario.empty()) last_work_ = std::move(own);
     suggestion_ = origin.suggestion;
     back_to_lesson_ = [this, origin] { navigator_.return_to(origin); };
     const StageModel& model = workshop_->model();
@@ -153,8 +151,10 @@ Progress WorkshopScreen::advance(Duration elapsed) {
         progress.has_changed = true;
         dragged_time_.reset();  // The timeline is gone meanwhile, so its drag has no end.
     }
-    const bool is_revised = stored_revision_ != workshop_->revision();
-    if (is_revised || stored_draft_ != editor_.draft()) store_work();
+    const bool is_revised = saved_revision_ != workshop_->revision();
+    if (is_revised || saved_draft_ != editor_.draft()) progress.has_changed = true;
+    save_changes();
+    if (const auto news = documents_.take_news()) navigator_.notify(*news);
     if (is_revised || moments_branch_ != workshop_->branch()) moments_.clear();
     moments_branch_ = workshop_->branch();
     const bool is_newest = workshop_->now() >= workshop_->edge() && !workshop_->catching_up();
@@ -165,7 +165,7 @@ Progress WorkshopScreen::advance(Duration elapsed) {
 void WorkshopScreen::open_settings(const Part& part) {
     navigator_.close_sheet();
     stage_.view.selected.reset();
-    save_sheet_.close();
+    document_sheet_.close();
     editor_.close();
     settings_.open(part);
     navigator_.move_focus(sheet_close_id);
@@ -173,8 +173,8 @@ void WorkshopScreen::open_settings(const Part& part) {
 
 void WorkshopScreen::toggle_editor() {
     navigator_.close_sheet();
-    const bool was_saving = save_sheet_.close();
-    if (editor_.is_open() && !stage_.view.selected && !was_saving) return editor_.close();
+    const bool was_covered = document_sheet_.close();
+    if (editor_.is_open() && !stage_.view.selected && !was_covered) return editor_.close();
     stage_.view.selected.reset();
     settings_.close();
     editor_.open();
@@ -186,35 +186,34 @@ void WorkshopScreen::run_text(const std::string& scenario) {
     editor_.discard();
 }
 
-// What is saved is the text in the editor, even if it has not run yet.
-Bilingual WorkshopScreen::saved_title() const {
-    if (!editor_.draft()) return workshop_->title();
-    const auto draft = sim::parse_scenario(*editor_.draft(), "scenario");
-    return draft ? Bilingual{draft->title, draft->title_pt} : workshop_->title();
+void WorkshopScreen::toggle_document_sheet() {
+    const bool was_covered =
+        navigator_.is_menu_open() || navigator_.is_export_open() || stage_.view.selected;
+    navigator_.close_sheet();
+    stage_.view.selected.reset();
+    if (!document_sheet_.close() || was_covered) document_sheet_.open();
 }
 
-void WorkshopScreen::ask_for_title() {
-    stage_.view.selected.reset();
-    save_sheet_.open(
-        {.id = "saving",
-         .field = "title",
-         .heading = tr_both("Save as a scenario"),
-         .sentence = tr_both("Give it a title, for your page, your slides and your hand-outs."),
-         .label = tr_both("Title"),
-         .placeholder = saved_title(),
-         .typed = {},
-         .save = [this](const std::string& typed) { save(typed); }});
+std::vector<MenuEntry> WorkshopScreen::document_commands(const Translator& tr) {
+    const auto begin = [this] { open(first_workshop_scenario(), {}, Keeping::at_once); };
+    const auto choose = [this] { navigator_.platform().open_scenario(); };
+    return {{"new", Icon::plus, tr("Begin a new cluster"), begin},
+            {"open", Icon::folder, tr("Open a scenario…"), choose},
+            {"save", Icon::save, tr("Save a copy…"), [this] { save_copy(); }}};
 }
 
 // An empty field keeps the present title, with its translation.
-void WorkshopScreen::save(const std::string& typed_title) {
-    if (const std::string title = workshop::title_from(typed_title); !title.empty()) {
-        workshop_->set_title(title);
-        if (editor_.draft()) editor_.edit(workshop::with_title(*editor_.draft(), title));
-    }
+void WorkshopScreen::rename(const std::string& typed_title) {
+    const std::string title = workshop::title_from(typed_title);
+    if (title.empty()) return;
+    workshop_->set_title(title);
+    if (editor_.draft()) editor_.edit(workshop::with_title(*editor_.draft(), title));
+}
+
+// The copy is the run on the stage. A text in the editor that has not run stays in the document.
+void WorkshopScreen::save_copy() {
     const Translator tr(navigator_.appearance().language);
-    navigator_.platform().save_scenario(editor_.draft().value_or(workshop_->text()),
-                                        file_name_for(tr(saved_title())));
+    navigator_.platform().save_scenario(workshop_->text(), file_name_for(tr(documents_.title())));
 }
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {
@@ -243,7 +242,11 @@ std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) cons
 }
 
 void WorkshopScreen::lay_out_bars(Composer& composer) {
-    add_top_bar(composer, navigator_, Tab::workshop, &stage_, back_to_lesson_);
+    const DocumentButton document{composer.tr()(documents_.title()),
+                                  documents_.state(),
+                                  document_sheet_.is_open() && !navigator_.is_menu_open(),
+                                  [this] { toggle_document_sheet(); }};
+    add_top_bar(composer, navigator_, Tab::workshop, &stage_, {back_to_lesson_, &document});
     const bool is_wide = composer.window().width >= wide_bar_width;
     const bool has_band = is_wide && navigator_.is_presenting();
     if (has_band) {
@@ -289,7 +292,7 @@ void WorkshopScreen::add_suggestion(Composer& composer) {
 
 void WorkshopScreen::lay_out_sheet(Composer& composer) {
     if (stage_.view.selected) return stage_.lay_out_why(composer);
-    if (save_sheet_.is_open()) return save_sheet_.lay_out(composer);
+    if (document_sheet_.is_open()) return document_sheet_.lay_out(composer);
     if (settings_.is_open()) return settings_.lay_out(composer, *workshop_);
     if (editor_.is_open()) editor_.lay_out(composer, *workshop_);
 }
@@ -406,14 +409,14 @@ bool WorkshopScreen::key(Key key) {
             if (workshop_->can_redo()) workshop_->redo();
             return true;
         case Key::save:
-            ask_for_title();
+            save_copy();
             return true;
         case Key::escape:
             break;
         default:
             return false;
     }
-    if (stage_.escape() || save_sheet_.close()) return true;
+    if (stage_.escape() || document_sheet_.close()) return true;
     const bool has_sheet = settings_.is_open() || editor_.is_open();
     settings_.close();
     editor_.close();
@@ -436,16 +439,12 @@ std::vector<MenuEntry> WorkshopScreen::menu(const Translator& tr) {
                                workshop_->switch_to(i);
                            }});
     }
-    entries.push_back({"new", Icon::plus, tr("Begin a new cluster"), [this] {
-                           open(first_workshop_scenario());
+    for (MenuEntry& command : document_commands(tr))
+        entries.push_back(std::move(command));
+    entries.push_back({"recent", Icon::clock, tr("Recent clusters…"), [this] {
+                           stage_.view.selected.reset();
+                           document_sheet_.open();
                        }});
-    if (!last_work_.scenario.empty())
-        entries.push_back({"last", Icon::clock, tr("Go back to the last cluster"), [this] {
-                               restore(Work(last_work_));
-                           }});
-    entries.push_back(
-        {"open", Icon::folder, tr("Open a scenario…"), [&platform] { platform.open_scenario(); }});
-    entries.push_back({"save", Icon::save, tr("Save the scenario…"), [this] { ask_for_title(); }});
     entries.push_back({"share", Icon::copy, tr("Copy a link to this run"), [this, &platform] {
                            platform.share_scenario(workshop_->text());
                        }});

@@ -1,9 +1,9 @@
 #pragma once
 
-// The workshop: the stage with all its tools, the timeline below it, and sheets for the settings
-// and the scenario.
+// The workshop: the stage with all its tools, the timeline below it, and sheets for the document,
+// the settings and the scenario.
 
-#include "gui/app/parts/save_sheet.hpp"
+#include "gui/app/document/document_sheet.hpp"
 #include "gui/app/screens/commentary.hpp"
 #include "gui/app/screens/editor_sheet.hpp"
 #include "gui/app/screens/settings_sheet.hpp"
@@ -14,18 +14,17 @@ class WorkshopScreen final : public Screen {
 public:
     explicit WorkshopScreen(Navigator& navigator);
 
-    // Begins with the first cluster, unless there is one. Call it, or one of the next two, before
-    // the screen is shown.
+    // Opens the last document or the first cluster, unless one is open. Call it, or one of the
+    // next two, before the screen is shown.
     void prepare();
 
     // A scenario with an error opens in the editor.
-    void open(const std::string& scenario, const GuestConsent& consent = {});
+    void open(const std::string& scenario, const GuestConsent& consent, Keeping keeping);
 
     // Shows what the lesson suggests to try, and the way back, until another cluster is opened.
     void continue_lesson(std::unique_ptr<Workshop> workshop, const LessonPlace& origin);
 
-    // Opens the scenario that was stored last, unless there is a cluster or no such scenario.
-    void resume();
+    const Documents& documents() const { return documents_; }
 
     Progress advance(Duration elapsed) override;
     void lay_out_bars(Composer& composer) override;
@@ -43,17 +42,10 @@ public:
     const Workshop* exportable_run() const override { return workshop_.get(); }
 
 private:
-    // A scenario of the user, with the text in the editor if that was not run.
-    struct Work {
-        std::string scenario;
-        std::optional<std::string> draft = {};
-        bool is_from_lesson = false;
-    };
-
     void adopt(std::unique_ptr<Workshop> workshop);
-    Work stored_work() const;
-    void store_work();
-    void restore(const Work& work);
+    void show_document(const std::string& text, const GuestConsent& consent = {});
+    void save();
+    void save_changes();
     void add_suggestion(Composer& composer);
     void add_wide_bar(Surface& surface, Size size);
     void add_narrow_bar(Surface& surface, Size size);
@@ -64,23 +56,23 @@ private:
     void open_settings(const Part& part);
     void toggle_editor();
     void run_text(const std::string& scenario);
-    Bilingual saved_title() const;
-    void ask_for_title();
-    void save(const std::string& typed_title);
+    void toggle_document_sheet();
+    std::vector<MenuEntry> document_commands(const Translator& tr);
+    void rename(const std::string& typed_title);
+    void save_copy();
 
     Navigator& navigator_;
     std::unique_ptr<Workshop> workshop_;
     StagePane stage_;
     SettingsSheet settings_;
     EditorSheet editor_;
-    SaveSheet save_sheet_;
+    Documents documents_;
+    DocumentSheet document_sheet_;
     Commentary commentary_;
     Bilingual suggestion_;
     std::function<void()> back_to_lesson_;
-    Work last_work_;            // what was replaced last, or else what the last visit has stored
-    bool is_restored_ = false;  // the scenario is the user's, even if it has nothing to undo
-    std::uint64_t stored_revision_ = 0;
-    std::optional<std::string> stored_draft_;
+    std::uint64_t saved_revision_ = 0;
+    std::optional<std::string> saved_draft_;
     std::vector<Moment> moments_;  // those after a rewind stay on the timeline
     std::size_t moments_branch_ = 0;
     std::optional<Instant> dragged_time_;

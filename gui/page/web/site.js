@@ -40,6 +40,7 @@ export class Site {
             this.openAddress();
         }
         addEventListener("popstate", () => this.debug.isLed || this.openAddress());
+        addEventListener("beforeunload", (event) => this.screens.frame?.has_unsaved_work && event.preventDefault());
         addEventListener("paste", (event) => this.#onPaste(event));
     }
 
@@ -106,8 +107,8 @@ export class Site {
         this.#address = address;
     }
 
-    // The workshop is stored after each change, and a reload then continues with that.
-    onStore() {
+    // The tab has a document now, and a reload continues with that instead of the link.
+    onDocument() {
         if (this.#sharedLink === null || this.#sharedScreen !== "workshop" || this.debug.isShown) return;
         this.#sharedLink = null;
         remember({}, this.#address = this.#addressOf(this.screens.frame));
@@ -149,7 +150,7 @@ export class Site {
     #showShared(text) {
         this.#sharedLink = linkOf(text);
         this.#sharedScreen = null;
-        this.showScreens("open_scenario", expand(text));
+        this.showScreens("open_link", expand(text));
     }
 
     #openLink(link, options) {

@@ -29,7 +29,7 @@ constexpr const char* notes =
     "  glasslog-gui my.scenario --seed 4242      opens a failing seed at its violation\n"
     "  glasslog-gui 'https://example.org/glasslog.html#s=from+acks'\n"
     "  glasslog-gui run.trace\n"
-    "  glasslog-gui /tmp/cluster                 after glasslog up --data /tmp/cluster --trace\n"
+    "  glasslog-gui cluster                      after glasslog up --data cluster --trace\n"
     "  glasslog-gui --attach 127.0.0.1:9092\n"
     "  glasslog-gui --attach 127.0.0.1:9092 --schema-registry http://localhost:8081\n"
     "  glasslog-gui --attach zoo1:2181,zoo2:2181,zoo3:2181 --zookeeper\n"
@@ -177,12 +177,14 @@ manual::Command command_line() {
          "Play the lesson or exercise with this name or number (1.4); glasslog sim course lessons "
          "lists them. With --export, there can be several, separated by commas."},
         {{"--part"}, "NUMBER", "With --export: all lessons of this part; 1 is the first hour."},
-        {{"--workshop"}, "", "Open the workshop, with the scenario INPUT if there is one."},
+        {{"--workshop"}, "", "Open the workshop, with a copy of INPUT or else your last cluster."},
         {{"--allow-guests"},
          "",
          "Run the commands in the guest lines of INPUT, with all your rights."},
         {{"--cluster"}, "", "Start a cluster of real processes on this computer, and show it."},
-        {{"--attach"}, "HOST:PORT", "Follow a running cluster; the addresses of some brokers."},
+        {{"--attach"},
+         "HOST:PORT",
+         "Follow a running cluster, read-only; the addresses of some brokers."},
         {{"--command-config"}, "FILE", "With --attach: Kafka's client settings for TLS and SASL."},
         {{"--zookeeper"},
          "",

@@ -146,6 +146,9 @@ Expected<Opening, QString> opening_of(const Request& request,
     }
     if (request.is_cluster) return Opening(OnScreens{[](App& app) { app.open_cluster(nullptr); }});
     if (request.is_workshop) {
+        // A script needs the controls that it names, and must not change the user's last document.
+        if (!has_files && !request.script.isEmpty())
+            return in_workshop(first_workshop_scenario(), {});
         if (!has_files) return Opening(OnScreens{[](App& app) { app.open_workshop(); }});
         const auto scenario = scenario_in(input, course);
         if (!scenario) return Unexpected{shown(scenario.error().text())};
@@ -159,6 +162,7 @@ Expected<Opening, QString> opening_of(const Request& request,
     if (!debug_option.isEmpty() || input.is_zookeeper()) return in_debug(input, course.simulator());
     auto access = read_cluster_access(input.address, input.command_config);
     if (!access) return Unexpected{shown(access.error().text())};
+    access->lock = input.lock;
     return Opening(OnAttachedStage{std::move(*access)});
 }
 

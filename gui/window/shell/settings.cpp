@@ -1,5 +1,7 @@
 #include "gui/window/shell/settings.hpp"
 
+#include "gui/window/shell/document_folder.hpp"
+
 #include <QGuiApplication>
 #include <QPalette>
 #include <QStandardPaths>
@@ -30,18 +32,28 @@ bool is_desktop_still() {
 
 }  // namespace
 
-Settings::Settings(Memory memory) {
-    if (memory == Memory::lasting) file_.emplace("glasslog", "glasslog-gui");
+Settings::Settings(Memory memory) : documents_(std::make_unique<MemoryStore>()) {
+    if (memory == Memory::transient) return;
+    file_ = std::make_unique<QSettings>("glasslog", "glasslog-gui");
+    documents_ = std::make_unique<DocumentFolder>(
+        QStandardPaths::writableLocation(QStandardPaths::GenericDataLocation) +
+        "/glasslog/workshop");
 }
 
 QVariant Settings::load(const QString& key) const {
-    if (file_) return file_->value(key);
-    return values_.contains(key) ? values_.at(key) : QVariant();
+    if (!file_) return values_.contains(key) ? values_.at(key) : QVariant();
+    file_->sync();
+    return file_->value(key);
 }
 
-void Settings::store(const QString& key, const QVariant& value) {
-    if (file_) return file_->setValue(key, value);
-    values_[key] = value;
+bool Settings::store(const QString& key, const QVariant& value) {
+    if (!file_) {
+        values_[key] = value;
+        return true;
+    }
+    file_->setValue(key, value);
+    file_->sync();
+    return file_->status() != QSettings::AccessError;
 }
 
 Preferences Settings::preferences() const {

@@ -8,22 +8,28 @@
 #include <QSettings>
 
 #include <map>
+#include <memory>
 
 namespace glasslog::gui {
 
 inline const QStringList theme_names{"light", "dark", "projector", "print"};
 inline const QStringList layout_names{"teach", "debug", "present", "print"};
 
-// A picture must not depend on what its user has done before, so it keeps its settings in memory.
+// A picture must not depend on what its user has done before, so it keeps its settings and
+// documents in memory.
 enum class Memory : std::uint8_t { lasting, transient };
 
 class Settings {
 public:
     explicit Settings(Memory memory);
 
-    // An unknown key has an empty value.
+    // An unknown key has an empty value. Other windows see a new one at once.
     QVariant load(const QString& key) const;
-    void store(const QString& key, const QVariant& value);
+
+    // Returns false if the file cannot be written.
+    bool store(const QString& key, const QVariant& value);
+
+    DocumentStore& documents() { return *documents_; }
 
     // These leave out the language and the theme, which belong to the Appearance.
     Preferences preferences() const;
@@ -34,8 +40,9 @@ public:
     Appearance usual_appearance() const;
 
 private:
-    std::optional<QSettings> file_;
+    std::unique_ptr<QSettings> file_;
     std::map<QString, QVariant> values_;  // in place of the file
+    std::unique_ptr<DocumentStore> documents_;
 };
 
 }  // namespace glasslog::gui

@@ -142,28 +142,40 @@ void Shell::count_as_finished(const Input& input) {
     screens().act([name = found->full_name()](App& app) { app.mark_finished(name); });
 }
 
-void Shell::ask_to_discard_export() {
-    auto* const question =
-        new QMessageBox(QMessageBox::Question,
-                        tr("Export"),
-                        tr("The export is not finished. Discard it, and close the window?"),
-                        QMessageBox::Discard | QMessageBox::Cancel,
-                        this);
-    question->setAttribute(Qt::WA_DeleteOnClose);
-    question->setDefaultButton(QMessageBox::Cancel);
-    connect(question->button(QMessageBox::Discard), &QAbstractButton::clicked, this, [this] {
-        exporter_.cancel();
-        exporter_.wait();
-        later([this] { close(); });
-    });
-    question->open();
+void Shell::ask_before_closing(const QString& question, std::function<void()> discard) {
+    auto* const box = new QMessageBox(QMessageBox::Question,
+                                      QStringLiteral("Glasslog"),
+                                      question,
+                                      QMessageBox::Discard | QMessageBox::Cancel,
+                                      this);
+    box->setAttribute(Qt::WA_DeleteOnClose);
+    box->setDefaultButton(QMessageBox::Cancel);
+    connect(box->button(QMessageBox::Discard),
+            &QAbstractButton::clicked,
+            this,
+            [this, agreed = std::move(discard)] {
+                agreed();
+                later([this] { close(); });
+            });
+    box->open();
 }
 
 // The layout Debug may ask about unsaved branches, and then closes the window again.
 void Shell::closeEvent(QCloseEvent* event) {
     if (exporter_.status().state == ExportStatus::State::working) {
         event->ignore();
-        return ask_to_discard_export();
+        return ask_before_closing(
+            tr("The export is not finished. Discard it, and close the window?"),
+            [this] {
+                exporter_.cancel();
+                exporter_.wait();
+            });
+    }
+    if (app_ && app_->frame().has_unsaved_work && !may_lose_work_) {
+        event->ignore();
+        return ask_before_closing(
+            tr("A cluster of the workshop is not saved. Discard it, and close the window?"),
+            [this] { may_lose_work_ = true; });
     }
     if (debug_) QCoreApplication::sendEvent(debug_.get(), event);
     if (!event->isAccepted()) return;
@@ -187,8 +199,8 @@ std::string Shell::load(const std::string& key) {
     return settings_.load(shown(key)).toString().toStdString();
 }
 
-void Shell::store(const std::string& key, const std::string& value) {
-    settings_.store(shown(key), shown(value));
+bool Shell::store(const std::string& key, const std::string& value) {
+    return settings_.store(shown(key), shown(value));
 }
 
 Expected<std::string, Phrase> Shell::lesson_text(const std::string& name) {
@@ -317,6 +329,7 @@ Expected<std::unique_ptr<Audience>, Phrase> Shell::invite_class() {
 
 std::unique_ptr<RealCluster> Shell::start_cluster() {
     attached_ = {};
+    attached_.lock = ClusterLock::of_own_cluster();
     has_real_cluster_ = true;
     return start_local_cluster(course_.simulator().program());
 }

@@ -51,7 +51,9 @@ public:
     bool has_real_cluster() const { return has_real_cluster_; }
 
     std::string load(const std::string& key) override;
-    void store(const std::string& key, const std::string& value) override;
+    bool store(const std::string& key, const std::string& value) override;
+
+    DocumentStore& documents() override { return settings_.documents(); }
 
     const std::vector<CourseEntry>& course() override { return course_.entries(); }
 
@@ -91,7 +93,7 @@ private:
     void leave_debug(const Exit& exit);
     void count_as_finished(const Input& input);
     void open_on_stage(const std::string& scenario);
-    void ask_to_discard_export();
+    void ask_before_closing(const QString& question, std::function<void()> discard);
     void ask_where_to_export(const ExportOrder& order);
     QFileDialog* ask_for_file(const QString& title,
                               const QStringList& filters,
@@ -108,6 +110,7 @@ private:
     Input attached_;
     bool has_real_cluster_ = false;
     bool has_clock_ = true;
+    bool may_lose_work_ = false;  // the user has agreed to close without saving
 };
 
 }  // namespace glasslog::gui

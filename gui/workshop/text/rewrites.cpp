@@ -140,6 +140,19 @@ std::string title_from(std::string typed) {
     return typed.erase(0, typed.find_first_not_of(' '));
 }
 
+Bilingual title_in(const std::string& scenario) {
+    Bilingual title;
+    for (const SplitLine& line : split_lines(scenario)) {
+        for (std::size_t i = 0; i + 1 < line.pieces.size(); i += 2) {
+            const std::string_view value = line.pieces[i + 1].text;
+            if (line.pieces[i + 1].kind != Piece::Kind::quoted || value.size() < 2) continue;
+            if (line.word(i) == "scenario") title.en = value.substr(1, value.size() - 2);
+            if (line.word(i) == "scenario.pt") title.pt = value.substr(1, value.size() - 2);
+        }
+    }
+    return title;
+}
+
 std::string with_title(const std::string& scenario, const std::string& title) {
     std::string out = fmt::format("scenario \"{}\"\n", title);
     for (const SplitLine& line : split_lines(scenario)) {

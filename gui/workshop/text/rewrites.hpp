@@ -19,6 +19,9 @@ Expected<Script, InputError> with_first_blocks(const Script& script, std::size_t
 // Makes a typed text fit between quotation marks. The result is empty if it has only blanks.
 std::string title_from(std::string typed);
 
+// Returns the titles of a scenario, which need not be valid.
+Bilingual title_in(const std::string& scenario);
+
 // Gives the scenario, which need not be valid, this one title for all languages.
 std::string with_title(const std::string& scenario, const std::string& title);
 

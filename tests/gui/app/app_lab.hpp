@@ -12,6 +12,16 @@
 
 namespace glasslog::gui {
 
+class FillableStore final : public MemoryStore {
+public:
+    Expected<bool, Phrase> replace(const StoredDocument& known, const std::string& text) override {
+        if (is_full) return Unexpected{Phrase{"the disk is full", {}}};
+        return MemoryStore::replace(known, text);
+    }
+
+    bool is_full = false;
+};
+
 class RecordingPlatform final : public Platform {
 public:
     // A course with an empty part would count as a teacher's selection.
@@ -23,7 +33,17 @@ public:
 
     std::string load(const std::string& key) override { return stored[key]; }
 
-    void store(const std::string& key, const std::string& value) override { stored[key] = value; }
+    bool store(const std::string& key, const std::string& value) override {
+        if (!files.is_full) stored[key] = value;
+        return !files.is_full;
+    }
+
+    DocumentStore& documents() override { return files; }
+
+    // Returns the text of the document that was used last.
+    std::string document() {
+        return files.read(stored["recent"].substr(0, stored["recent"].find('\n')));
+    }
 
     const std::vector<CourseEntry>& course() override { return entries; }
 
@@ -84,6 +104,7 @@ public:
         {"gone", {"A lesson without a file", ""}, {}, 5, 5, 10, false, true},
         {"one-copy", {"A disk is replaced", "Um disco é trocado"}, {}, 14, 1, 5, true}};
     std::map<std::string, std::string> stored;
+    FillableStore files;
     std::map<std::string, std::string> texts;  // in place of the files with these names
     std::string debugged;
     std::string saved;
@@ -139,6 +160,13 @@ protected:
         for (const Panel& panel : app_.frame().panels)
             lines.push_back(join(split(panel.scene.words(), '\n'), " "));
         return join(lines, " ");
+    }
+
+    // Closes the window, and opens a new one.
+    void visit_again() {
+        std::destroy_at(&app_);
+        std::construct_at(&app_, platform_, Appearance());
+        play(frame_time);
     }
 
     RecordingPlatform platform_;

@@ -135,54 +135,8 @@ TEST_F(AppTest, ALessonContinuesInTheWorkshop) {
     press("play-with");
     press("switch/pantry");
     key(Key::save);
-    press("saving/save");
 
     EXPECT_THAT(platform_.saved, HasSubstr("crash pantry"));
-}
-
-TEST_F(AppTest, AWorkshopIsSavedUnderTheTitleThatItIsGivenAndKeepsIt) {
-    app_.open_workshop();
-    ASSERT_TRUE(rest());
-
-    key(Key::save);
-    type_into("saving/title", " A \"líder\"\tcai ");
-    key(Key::enter);
-
-    EXPECT_THAT(platform_.saved, testing::StartsWith("scenario \"A 'líder' cai\"\nstage "));
-    EXPECT_EQ(platform_.saved_name, "a-líder-cai");
-    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("A 'líder' cai"));
-
-    press("add-broker");
-    key(Key::save);
-    key(Key::enter);
-
-    EXPECT_THAT(platform_.saved, testing::ContainsRegex("A 'líder' cai.*add broker"));
-    EXPECT_EQ(platform_.saved_name, "a-líder-cai");
-}
-
-TEST_F(AppTest, TextThatWasNeverRunIsSavedUnderItsOwnTitle) {
-    app_.open_workshop();
-    ASSERT_TRUE(rest());
-    press("script");
-    type_into("editor", "scenario \"Mine\"\ncluster brokers 1\n");
-
-    key(Key::save);
-    key(Key::enter);
-
-    EXPECT_EQ(platform_.saved_name, "mine");
-}
-
-TEST_F(AppTest, ATitleReplacesOnlyTheTitlesOfAScenario) {
-    const std::string cluster = "cluster brokers 1\ntopic scenario\nactor scenario \"Plays\"\n";
-    app_.open_workshop("stage records scenario \"Old\" seed 7\nscenario.pt \"Velho\"\n" + cluster);
-    ASSERT_TRUE(rest());
-
-    key(Key::save);
-    type_into("saving/title", "New");
-    key(Key::enter);
-
-    EXPECT_THAT(platform_.saved,
-                testing::StartsWith("scenario \"New\"\nstage records seed 7\n" + cluster));
 }
 
 TEST_F(AppTest, TheRateSliderWarnsBeforeItRestartsATransactionalProducer) {
@@ -193,11 +147,11 @@ TEST_F(AppTest, TheRateSliderWarnsBeforeItRestartsATransactionalProducer) {
     app_.step("rate/bank", 1);
     play(frame_time);
     EXPECT_THAT(words(), HasSubstr("restarts this producer"));
-    EXPECT_THAT(platform_.stored["workshop"], Not(HasSubstr("set bank")));
+    EXPECT_THAT(platform_.document(), Not(HasSubstr("set bank")));
 
     app_.step("rate/bank", 1);
     play(frame_time);
-    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("set bank rate=1/s"));
+    EXPECT_THAT(platform_.document(), HasSubstr("set bank rate=1/s"));
 }
 
 TEST_F(AppTest, TheKeyboardAloneAddsABroker) {
@@ -352,76 +306,7 @@ TEST_F(AppTest, ASettingShowsItsValueAndWritesALine) {
     press("setting/log.retention.ms/apply");
 
     EXPECT_EQ(control("setting/log.retention.ms")->value, "90000");
-    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("set cluster log.retention.ms=90000"));
-}
-
-TEST_F(AppTest, ANewClusterKeepsTheLastOneInTheMenu) {
-    app_.open_workshop();
-    ASSERT_TRUE(rest());
-    press("add-broker");
-
-    press("menu");
-    press("menu/new");
-    ASSERT_TRUE(rest());
-    EXPECT_THAT(words(), Not(HasSubstr("Broker 2")));
-
-    press("menu");
-    press("menu/last");
-    ASSERT_TRUE(rest());
-    EXPECT_THAT(words(), HasSubstr("Broker 2"));
-}
-
-TEST_F(AppTest, AWrittenScenarioFromTheLastVisitStaysInTheMenu) {
-    platform_.stored["workshop"] = "cluster brokers 4 controllers 1\ntopic news\n";
-    app_.resume_workshop();
-    play(frame_time);
-
-    press("menu");
-    press("menu/new");
-    press("menu");
-    press("menu/last");
-    press("script");
-
-    EXPECT_THAT(control("editor")->value, HasSubstr("topic news"));
-}
-
-TEST_F(AppTest, TheLastClusterComesBackWithItsEditedText) {
-    app_.open_workshop();
-    ASSERT_TRUE(rest());
-    press("script");
-    type_into("editor", "cluster half written");
-
-    press("menu");
-    press("menu/new");
-    EXPECT_NE(control("editor")->value, "cluster half written");
-    press("menu");
-    press("menu/last");
-
-    EXPECT_EQ(control("editor")->value, "cluster half written");
-}
-
-TEST_F(AppTest, TextThatWasNeverRunIsStoredUntilItIsDiscarded) {
-    app_.open_workshop();
-    ASSERT_TRUE(rest());
-    press("script");
-
-    type_into("editor", "cluster half written");
-    play(frame_time);
-    EXPECT_EQ(platform_.stored["workshop-draft"], "cluster half written");
-
-    press("editor/discard");
-    play(frame_time);
-    EXPECT_EQ(platform_.stored["workshop-draft"], "");
-}
-
-TEST_F(AppTest, TheNextVisitBeginsWithTheTextThatWasNeverRun) {
-    platform_.stored["workshop"] = "cluster brokers 1\ntopic news\n";
-    platform_.stored["workshop-draft"] = "cluster half written";
-
-    app_.resume_workshop();
-    play(frame_time);
-
-    EXPECT_EQ(control("editor")->value, "cluster half written");
+    EXPECT_THAT(platform_.document(), HasSubstr("set cluster log.retention.ms=90000"));
 }
 
 TEST_F(AppTest, TheSettingsFollowTheTime) {
@@ -457,7 +342,7 @@ TEST_F(AppTest, ADragOfTheTimelineEndsWithItsRun) {
 }
 
 // Three brokers, of which the first is off.
-class ClusterWithoutItsFirstBroker final : public RealCluster {
+class ClusterWithoutItsFirstBroker : public RealCluster {
 public:
     ClusterWithoutItsFirstBroker() {
         for (const int id : {2, 1, 3}) {
@@ -502,6 +387,47 @@ TEST_F(AppTest, TheSuggestedCommandNamesARunningBrokerAndKafkasHash) {
 
     EXPECT_EQ(platform_.saved,
               "echo ana:hello | kcat -P -b host:9093 -t orders -K: -X partitioner=murmur2");
+}
+
+// It is locked at first, and has a question before each gesture.
+class ClusterOfSomebodyElse final : public ClusterWithoutItsFirstBroker {
+public:
+    std::optional<Phrase> question_before(const Gesture& /*gesture*/) const override {
+        return Phrase{"For good?", {}};
+    }
+
+    Expected<void, Phrase> apply(const Gesture& /*gesture*/) override {
+        ++change_count;
+        return {};
+    }
+
+    bool is_locked() const override { return is_locked_; }
+
+    void set_locked(bool is_wanted) override { is_locked_ = is_wanted; }
+
+    int change_count = 0;
+
+private:
+    bool is_locked_ = true;
+};
+
+TEST_F(AppTest, AChangeOfAnAttachedClusterWaitsForTheAnswerToItsQuestion) {
+    auto owned = std::make_unique<ClusterOfSomebodyElse>();
+    const ClusterOfSomebodyElse& cluster = *owned;
+    app_.open_cluster(std::move(owned));
+    play(frame_time);
+    press("unlock");
+    ASSERT_FALSE(cluster.is_locked());
+
+    press("switch/b2");
+    EXPECT_EQ(app_.frame().announcement, "For good?");
+    key(Key::enter);
+    EXPECT_EQ(cluster.change_count, 0);
+    EXPECT_EQ(control("question/confirm"), nullptr);
+
+    press("switch/b2");
+    press("question/confirm");
+    EXPECT_EQ(cluster.change_count, 1);
 }
 
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {
@@ -588,7 +514,11 @@ TEST_F(EveryScreenTest, TheWorkshopAndItsSheetsAreReadable) {
                            "send/shop",
                            "script",
                            "menu",
-                           "menu/settings"}) {
+                           "menu/settings",
+                           "document",
+                           "document/new",
+                           "document",
+                           "document/rename"}) {
         press(id);
         ASSERT_TRUE(rest());
         expect_readable(id);

@@ -156,6 +156,30 @@ TEST_F(LessonScreenTest, TheTallyIsHiddenUntilTheTeacherAsksOrTheAnswerComes) {
     EXPECT_EQ(on_phones_.right, 1U);
 }
 
+TEST_F(LessonScreenTest, AVoteStaysClosedWhenTheTeacherGoesBackFromItsAnswer) {
+    open(power_failure);
+    app_.hold_class(std::make_unique<FourPhones>(on_phones_));
+    press("stop/2");
+    play(Duration::seconds(3));
+    ASSERT_EQ(on_phones_.right, 1U);
+
+    press("stop/1");
+    play(Duration::seconds(3));
+
+    EXPECT_TRUE(on_phones_.is_closed && !on_phones_.right);
+    EXPECT_EQ(control("votes")->name, "Vote again");
+}
+
+TEST_F(LessonScreenTest, AMarkThatCannotBeStoredIsAnnounced) {
+    platform_.files.is_full = true;
+    open(power_failure);
+
+    press("stop/2");
+    play(Duration::seconds(2));
+
+    EXPECT_THAT(app_.frame().announcement, HasSubstr("progress cannot be stored"));
+}
+
 TEST_F(LessonScreenTest, WithoutAServerTheKeyOfTheClassSaysWhatToRun) {
     open(power_failure);
 
@@ -238,6 +262,17 @@ TEST_F(LessonScreenTest, AWrongAnswerIsSavedUnderTheNamesOfItsExerciseAndItsStud
     EXPECT_THAT(platform_.saved, testing::StartsWith("# joão-silva\n"));
     EXPECT_THAT(platform_.saved, ContainsRegex("change +p1 acks=1\n"));
     EXPECT_EQ(control("answer/student"), nullptr);
+}
+
+TEST_F(LessonScreenTest, TheAnswerThatIsSavedIsTheSelectedOneAndNotTheLastThatRan) {
+    open("task \"Keep it.\"\noffer p1 acks=1\noffer orders flush.messages=1\n" + power_failure);
+
+    for (const char* id :
+         {"stop/3", "choice/0", "continue", "stop/3", "choice/1", "save", "answer/save"})
+        press_and_rest(id);
+
+    EXPECT_THAT(platform_.saved, ContainsRegex("change +orders flush.messages=1\n"));
+    EXPECT_THAT(platform_.saved, Not(ContainsRegex("change +p1 acks=1")));
 }
 
 TEST_F(LessonScreenTest, AnAnswerOnlyNamesAnInstalledExerciseAlsoAfterItWasOpenedAgain) {
@@ -442,7 +477,8 @@ TEST_F(LessonScreenTest, TryingALessonTwiceKeepsTheUsersOwnClusterInTheMenu) {
     press_and_rest("add-broker");
     open(power_failure);
 
-    for (const char* id : {"play-with", "switch/b1", "back", "play-with", "menu", "menu/last"})
+    for (const char* id :
+         {"play-with", "switch/b1", "back", "play-with", "document", "document/recent/1"})
         press_and_rest(id);
 
     EXPECT_THAT(words(), HasSubstr("Broker 2"));
@@ -457,7 +493,7 @@ TEST_F(LessonScreenTest, TryingALessonKeepsTheUsersOwnClusterForTheNextVisit) {
     for (const char* id : {"play-with", "switch/b1"})
         press_and_rest(id);
 
-    EXPECT_THAT(platform_.stored["workshop"], HasSubstr("add broker b2"));
+    EXPECT_THAT(platform_.files.read("my-cluster"), HasSubstr("add broker b2"));
 }
 
 TEST_F(LessonScreenTest, WithoutAClusterOfTheUserTheMenuHasTheLastTrial) {
@@ -465,7 +501,7 @@ TEST_F(LessonScreenTest, WithoutAClusterOfTheUserTheMenuHasTheLastTrial) {
 
     for (const char* id : {"play-with", "switch/b1", "back", "play-with", "add-broker"})
         press_and_rest(id);
-    for (const char* id : {"back", "play-with", "menu", "menu/last"})
+    for (const char* id : {"back", "play-with", "document", "document/recent/0"})
         press_and_rest(id);
 
     EXPECT_THAT(words(), HasSubstr("Broker 2"));

@@ -44,17 +44,25 @@ class Student {
         student.size = size;
         student.downloads = fs.mkdtempSync(path.join(os.tmpdir(), "glasslog-downloads-"));
         student.context = await browser.createBrowserContext({ downloadBehavior: { policy: "allow", downloadPath: student.downloads } });
-        const tab = student.tab = await student.context.newPage();
+        return student.#openTab(address);
+    }
+
+    // The same student in a new tab, which shares localStorage with this one.
+    inNewTab(address) { return Object.assign(new Student(), this).#openTab(address); }
+
+    async #openTab(address) {
+        const { size } = this;
+        const tab = this.tab = await this.context.newPage();
         tab.setDefaultTimeout(waitMaxMs);
         await tab.setViewport({ ...size, deviceScaleFactor: size.width < 400 ? 2 : 1, ...(browserName === "chromium" && { hasTouch: true, isMobile: size !== laptop }) });
         tab.on("request", (request) => {
             const isInside = /^(data|blob):/.test(request.url()) || request.isNavigationRequest();
-            if (!isInside) student.requests.push(request.url());
+            if (!isInside) this.requests.push(request.url());
         });
-        tab.on("pageerror", (error) => student.errors.push(error.message));
-        tab.on("console", (message) => message.type() === "error" && student.errors.push(message.text()));
-        if (address) await student.open(address);
-        return student;
+        tab.on("pageerror", (error) => this.errors.push(error.message));
+        tab.on("console", (message) => message.type() === "error" && this.errors.push(message.text()));
+        if (address) await this.open(address);
+        return this;
     }
 
     async open(address) {

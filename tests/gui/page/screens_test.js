@@ -75,9 +75,12 @@ asStudent("a cluster is built, the leader of a key is switched off, and the save
     await student.tab.waitForSelector(`[data-id="switch/${leader}"][aria-checked="false"]`);
     await student.look("switched-off");
 
+    await student.press("document");
+    await student.press("document/rename");
+    await student.fill("document/title", "A leader fails");
+    await student.look("document");
+    await student.press("document/title/apply");
     await student.choose("save");
-    await student.fill("saving/title", "A leader fails");
-    await student.press("saving/save");
     const saved = await student.downloaded("a-leader-fails.scenario");
     const text = fs.readFileSync(saved, "utf8");
     assert.match(text, /^scenario "A leader fails"\n/);
@@ -114,7 +117,6 @@ asStudent("Ctrl+S saves the scenario while the user types", workshop, laptop, as
     await keyboard.down("Control");
     await keyboard.press("s");
     await keyboard.up("Control");
-    await student.press("saving/save");
 
     assert.match(fs.readFileSync(await student.downloaded("my-cluster.scenario"), "utf8"), /shop produce orders/);
 });

@@ -26,7 +26,7 @@ def test_a_screen_reader_crashes_a_broker_and_the_language_is_remembered(program
     if missing := missing_programs():
         pytest.skip(f"these are missing: {', '.join(missing)}")
     environment = {**os.environ, "XDG_CONFIG_HOME": tmp_path, "XDG_RUNTIME_DIR": tmp_path,
-                   "LANG": "C.UTF-8", "QT_QPA_PLATFORM": "xcb",
+                   "XDG_DATA_HOME": tmp_path, "LANG": "C.UTF-8", "QT_QPA_PLATFORM": "xcb",
                    "QT_LINUX_ACCESSIBILITY_ALWAYS_ON": "1"}
     # Without -noreset, the X server starts again whenever its last client leaves, and refuses
     # connections meanwhile. The launcher of the accessibility bus is such a client.

@@ -8,25 +8,47 @@ import { copy, linkOf, save } from "../share.js";
 
 const exportDensity = 2;
 
-// Also keeps the values if the browser refuses to, so that a new instance finds them.
-export class Store {
-    #values = new Map();
+const keyPrefix = "glasslog/";
+const tabKey = `${keyPrefix}tab`;
 
-    load(key) {
-        try {
-            return this.#values.get(key) ?? localStorage.getItem(`glasslog/${key}`) ?? "";
-        } catch {
-            return "";
-        }
+// Returns undefined if the browser refuses its storage, or if that is full.
+function attempt(action) {
+    try {
+        return action();
+    } catch {
+        return undefined;
+    }
+}
+
+// Nothing of localStorage is cached, because other tabs change it. An empty value removes its key.
+export class Store {
+    #ofTab = null;  // a new instance finds it also without sessionStorage
+
+    load(key) { return attempt(() => localStorage.getItem(keyPrefix + key)) ?? ""; }
+
+    // Returns false if the browser has refused.
+    store(key, value) {
+        return attempt(() => {
+            if (value === "") localStorage.removeItem(keyPrefix + key);
+            else localStorage.setItem(keyPrefix + key, value);
+            return true;
+        }) ?? false;
     }
 
-    store(key, value) {
-        this.#values.set(key, value);
-        try {
-            localStorage.setItem(`glasslog/${key}`, value);
-        } catch {
-            // Only the next visit is affected.
-        }
+    keys() {
+        const all = attempt(() => Object.keys(localStorage)) ?? [];
+        return all.filter((key) => key.startsWith(keyPrefix)).map((key) => key.slice(keyPrefix.length));
+    }
+
+    loadForTab() { return this.#ofTab ?? attempt(() => sessionStorage.getItem(tabKey)) ?? ""; }
+
+    // An older value must not outlive one that is too large.
+    storeForTab(value) {
+        this.#ofTab = value;
+        attempt(() => {
+            sessionStorage.removeItem(tabKey);
+            sessionStorage.setItem(tabKey, value);
+        });
     }
 }
 
@@ -58,9 +80,12 @@ export function platformImports(instanceOf, store, site) {
     const answer = (text) => instanceOf().copyIn(new TextEncoder().encode(`${text}\0`));
     return {
         load: withText((key) => answer(store.load(key))),
-        store: withText((key, at, size) => {
-            store.store(key, instanceOf().textAt(at, size));
-            site.onStore();
+        store: withText((key, at, size) => store.store(key, instanceOf().textAt(at, size))),
+        keys: () => answer(store.keys().join("\n")),
+        load_for_tab: () => answer(store.loadForTab()),
+        store_for_tab: withText((value) => {
+            store.storeForTab(value);
+            site.onDocument();
         }),
         course: () => answer(courseJson()),
         lesson_text: withText((name) => answer(entryNamed(name)?.text ?? "")),

@@ -1,0 +1,90 @@
+"""The workshop's documents as files, with real windows that have a home folder of their own."""
+import os
+import subprocess
+from contextlib import contextmanager
+
+import pytest
+
+from harness.waiting import eventually
+
+# What version 1.0 has left in its settings.
+OLD_SETTINGS = "\n".join([
+    "[General]",
+    r'workshop="scenario \"Old shop\"\nstage replicas\ncluster brokers 1 controllers 1\n'
+    r'topic orders\nload shop produce orders rate 0/s\n\n'
+    r'branch at 2s send shop key \"ana\" value \"pão\"\nend at 2s\n"',
+    "workshop-draft=cluster half written"])
+
+
+class Home:
+    def __init__(self, program, path):
+        self.program, self.path = program, path
+        self.folder = path / ".local/share/glasslog/workshop"
+
+    def documents(self):
+        return {file.stem: file.read_text() for file in self.folder.glob("*.scenario")}
+
+    @contextmanager
+    def window(self, word, *arguments):
+        """Sends a record with this word, and stays open. It is then killed."""
+        steps = f"value/shop={word},send/shop"
+        environment = {"PATH": os.environ["PATH"], "HOME": self.path, "XDG_RUNTIME_DIR": self.path,
+                       "QT_QPA_PLATFORM": "offscreen", "LC_ALL": "C.UTF-8"}
+        command = [self.program, *arguments, "--press", f"tab/1,{steps}"]
+        with subprocess.Popen(command, env=environment) as process:
+            try:
+                eventually(lambda: any(word in text for text in self.documents().values()),
+                           f"a document has the record {word}")
+                yield
+            finally:
+                process.kill()
+
+    def visit(self, word, *arguments):
+        with self.window(word, *arguments):
+            pass
+
+
+@pytest.fixture
+def home(programs, tmp_path):
+    return Home(programs["glasslog-gui"], tmp_path)
+
+
+@pytest.mark.quick
+def test_the_next_window_continues_the_document_and_the_file_runs(home, programs):
+    home.visit("monday")
+    home.visit("tuesday")
+
+    [(name, text)] = home.documents().items()
+    assert "monday" in text and "tuesday" in text
+    run = [programs["glasslog"], "sim", "run", home.folder / f"{name}.scenario"]
+    assert subprocess.run(run, cwd=home.path, check=False).returncode == 0
+
+
+@pytest.mark.quick
+def test_a_second_window_leaves_the_document_of_the_first_alone(home):
+    with home.window("left"):
+        first = home.documents()["my-cluster"]
+        home.visit("right")
+
+    assert home.documents()["my-cluster"] == first
+    assert "right" in home.documents()["my-cluster-2"]
+
+
+@pytest.mark.quick
+def test_a_script_for_the_workshop_begins_a_document_of_its_own(home):
+    home.visit("monday")
+    home.visit("tuesday", "--workshop")
+
+    assert "tuesday" not in home.documents()["my-cluster"]
+
+
+@pytest.mark.quick
+def test_the_cluster_that_version_1_has_stored_opens_whole(home):
+    settings = home.path / ".config/glasslog/glasslog-gui.conf"
+    settings.parent.mkdir(parents=True)
+    settings.write_text(OLD_SETTINGS)
+
+    home.visit("today")
+
+    text = home.documents()["old-shop"]
+    assert 'value "pão"' in text and "today" in text and "#| cluster half written" in text
