@@ -43,7 +43,7 @@ def main(build, out):
         build.make_relocatable(bundle)
         if (page := SOURCE / "build/wasm/bin/page.html").exists():
             programs.copy(page, bundle / "share/glasslog/page.html")
-        write_wheel(bundle, version, build.system, Path(scratch), out)
+        write_wheel(bundle, version.replace("-dev", ".dev0"), build.system, Path(scratch), out)
         programs.copy_sample_settings(bundle / "config")
         for name in build.tool_names():
             programs.link(bundle / "bin" / name, "glasslog")

@@ -88,7 +88,7 @@ class Build:
         self.programs = [one for one in (folder / "bin/glasslog", folder / "bin/glasslog-serde") if one.exists()]
 
     def version(self):
-        return re.search(r"\d+\.\d+\.\d+", self.system.run(self.programs[0], "--version"))[0]
+        return re.search(r"\d+\.\d+\.\d+(-dev)?", self.system.run(self.programs[0], "--version"))[0]
 
     def tool_names(self):
         """Kafka's tools, with and without .sh."""
