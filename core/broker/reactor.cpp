@@ -114,13 +114,15 @@ void Reactor::open_replicas(replication::DirectorySet& directories,
                             replication::ReplicaOptions options) {
     replicas_ =
         std::make_unique<replication::ReplicaManager>(runtime_, directories, std::move(options));
-    replicas_->on_missing_metadata_topic([this] { prepare_remote_metadata_topic(*this); });
+    replicas_->on_missing_metadata_topic(
+        [this] { prepare_internal_topic(*this, remote_log_metadata_topic); });
     connect_idle_watches(*this);
     verifier_ = std::make_unique<Verifier>(*this);
     groups_ = std::make_unique<coordinator::Service>(runtime_,
                                                      config_.node_id,
                                                      *replicas_,
-                                                     config_.groups);
+                                                     config_.groups,
+                                                     authorizer());
     transactions_ = std::make_unique<coordinator::TransactionService>(runtime_,
                                                                       config_.node_id,
                                                                       *replicas_,

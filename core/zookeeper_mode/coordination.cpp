@@ -125,7 +125,9 @@ public:
         if (election_) election_->set_previous_epoch(self_.epoch);
     }
 
-    BrokerEpoch complete_epoch() const { return self_.previous_epoch.value_or(no_broker_epoch); }
+    BrokerEpoch complete_epoch() const {
+        return std::max(self_.previous_epoch.value_or(no_broker_epoch), no_broker_epoch);
+    }
 
     SessionId session() const { return session_.id(); }
 

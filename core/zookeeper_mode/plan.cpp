@@ -1,6 +1,7 @@
 #include "core/zookeeper_mode/plan.hpp"
 
 #include "core/base/check.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/image_delta.hpp"
@@ -206,7 +207,8 @@ void Plan::add_change(const protocol::PartitionChangeRecord& change, AskedBy ask
 void Plan::settle(const metadata::Topic& topic,
                   PartitionIndex index,
                   const HasRestarted& restarted,
-                  const std::set<NodeId>& doubted) {
+                  const std::set<NodeId>& doubted,
+                  const std::set<NodeId>& emptied) {
     const PartitionRef which{topic.id, index};
     const PartitionState& before = *topic.find(index);
     if (before.leader_epoch == no_leader_epoch) return initialize(topic, index);
@@ -228,6 +230,15 @@ void Plan::settle(const metadata::Topic& topic,
         take_out(which, std::get<NodeId>(one));
     forget_withdrawals(which, restarted);
     PartitionState state = current(which);
+    // As the leader, it would give the offsets of its lost records to others, and groups would skip
+    // these. An empty ISR also keeps the next controller from electing it.
+    if (state.leader == no_node && state.isr == state.replicas && state.isr.size() == 1 &&
+        emptied.contains(state.isr.front()) &&
+        config::has_safe_defaults(options_.controller.file)) {
+        state.isr.clear();
+        write_next_epoch(which, state);
+        state = current(which);
+    }
     // Suppose that the last member has lost power. If it were elected, the others would remove the
     // records that it has lost. The scenario `unnoticed-power-loss` checks it.
     if (state.leader == no_node && state.isr.size() == 1 && state.last_known_elr.empty() &&
@@ -323,7 +334,8 @@ void Plan::write_state(const PartitionRef& which, PartitionState next) {
     PartitionState& state = edited.topic.partitions[static_cast<std::size_t>(which.index.value())];
     CHECK(next.leader == state.leader || next.leader_epoch != state.leader_epoch,
           "a new leader gets a new leader epoch");
-    CHECK(!next.isr.empty() || state.isr.empty(), "the last member stays in the ISR");
+    CHECK(!next.isr.empty() || state.isr.empty() || next.replicas.size() == 1,
+          "the last member stays in the ISR, unless it is the only replica");
     edited.parts.push_back(set_data(paths::state(edited.topic.name, which.index),
                                     state_text(next, controller_epoch_),
                                     state.partition_epoch));

@@ -61,11 +61,13 @@ public:
 
     // Takes dead and restarted brokers out of the ISR, and elects a leader where one is missing.
     // Writes the first state of a partition whose leader epoch is -1. If the last member of the ISR
-    // returns as one of `doubted`, the election waits for the logs of all replicas.
+    // returns as one of `doubted`, the election waits for the logs of all replicas. If the only
+    // replica returns as one of `emptied`, it waits for an unclean election.
     void settle(const metadata::Topic& topic,
                 PartitionIndex index,
                 const HasRestarted& restarted,
-                const std::set<NodeId>& doubted = {});
+                const std::set<NodeId>& doubted = {},
+                const std::set<NodeId>& emptied = {});
 
     // Moves the leadership away from a broker that shuts down, and takes it out of the ISR. False
     // if it stays the leader.

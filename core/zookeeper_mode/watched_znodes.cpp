@@ -144,7 +144,7 @@ void ActiveController::settle_all(
             const auto restarted = [&](NodeId broker) {
                 return has_restarted({id, index_at(at)}, broker);
             };
-            plan.settle(*topic, index_at(at), restarted, doubted_);
+            plan.settle(*topic, index_at(at), restarted, doubted_, emptied_);
         }
     });
     execute(std::move(plan));
@@ -194,6 +194,7 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         log(trace::LogLevel::info, fmt::format("broker {} is gone: its session has ended", id));
         records.emplace_back(protocol::UnregisterBrokerRecord{id, broker->epoch});
         doubted_.erase(id);
+        emptied_.erase(id);
     });
     std::set<NodeId> restarted;
     for (const auto& [id, broker] : live) {
@@ -205,6 +206,8 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         const BrokerEpoch needed = known == trusted_epochs_.end() ? BrokerEpoch(0) : known->second;
         doubted_.erase(id);
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
+        emptied_.erase(id);
+        if (broker.previous_epoch == epoch_of_new_directory) emptied_.insert(id);
         protocol::RegisterBrokerRecord record = registration_of(broker);
         record.in_controlled_shutdown = shutting_down_.contains(id);
         records.emplace_back(std::move(record));

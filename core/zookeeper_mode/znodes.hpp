@@ -49,6 +49,9 @@ std::optional<std::string> parse_cluster_id(const Buffer& data);
 
 std::string controller_text(NodeId id, WallTime now);
 
+// The Broker::previous_epoch of a broker whose log directories have never had a replica.
+inline constexpr BrokerEpoch epoch_of_new_directory{-2};
+
 std::string broker_text(const metadata::Broker& broker, WallTime now);
 
 // The broker epoch is the czxid of the znode.

@@ -91,6 +91,7 @@ nav:
           - reference/settings.md
           - reference/metrics.md
           - reference/access-rights.md
+          - reference/defaults.md
           - reference/compatibility.md
           - reference/stability.md
           - reference/limitations.md

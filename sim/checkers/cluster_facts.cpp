@@ -85,7 +85,7 @@ QueueRules ClusterFacts::queue_rules(NodeId broker, const std::string& group) {
         const std::int64_t limit = own.number(settings::group_share_delivery_count_limit,
                                               program.group_options().share.delivery_count_max);
         rules.delivery_count_min = std::min(rules.delivery_count_min, limit);
-        const bool is_isolated = own.get(settings::share_isolation_level) == "read_committed";
+        const bool is_isolated = own.reads_committed(program.group_options().share.reads_committed);
         (is_isolated ? rules.is_read_uncommitted : rules.is_read_committed) = false;
         add_letter_rules({image, config.properties, broker},
                          coordinator::share::dead_letter_topic(image, group),

@@ -139,6 +139,7 @@ Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
         dice.magnitude(needs_segments ? 32 : 16, dice.percent(97) ? 64 : 512);
     const std::int64_t busy_ms = plan.busy.front().length().milliseconds() * std::ssize(plan.busy);
     plan.gap = Duration::milliseconds(busy_ms / batch_count + 1);
+    plan.has_safe_defaults = plan.has(Feature::durable_acks) && dice.percent(60);
     return plan;
 }
 

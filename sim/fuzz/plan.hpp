@@ -28,8 +28,9 @@ struct Phase {
 
 struct Plan {
     Features features;
-    bool has_brokers = true;  // otherwise the cluster is only a ZooKeeper ensemble
-    Duration patience;        // about how long a node waits before it gives up on another
+    bool has_brokers = true;         // otherwise the cluster is only a ZooKeeper ensemble
+    bool has_safe_defaults = false;  // then no flush setting weakens the durable acknowledgements
+    Duration patience;               // about how long a node waits before it gives up on another
     std::vector<Phase> busy;  // steps and faults happen in these; between two, producers rest
     Duration gap;             // about the time between two batches while the cluster is busy
 

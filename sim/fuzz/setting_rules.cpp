@@ -111,6 +111,7 @@ constexpr SpecialSetting special_settings[]{
     {settings::leader_replication_throttled_rate.key, set_by_throttling},
     {settings::follower_replication_throttled_rate.key, set_by_throttling},
     {settings::replica_alter_log_dirs_io_max_bytes_per_second.key, set_by_throttling},
+    {settings::glasslog_min_insync_replicas_written.key, never("the controller sets it")},
     {settings::cordoned_log_dirs.key, never("the step drain sets it")},
     {settings::glasslog_partition_producers_max.key, never("no generated load has so many")},
     // --- topics
@@ -178,6 +179,7 @@ constexpr SpecialSetting special_settings[]{
     {settings::remote_log_metadata_topic_min_isr.key, any_replica_count},
     // --- ZooKeeper
     {settings::zookeeper_connection_timeout.key, {Scale::whole_run}},
+    {settings::zookeeper_set_acl.key, never("simulated brokers have no login at ZooKeeper")},
     {settings::host_name.key, an_address},
     {settings::port.key, an_address},
     {settings::advertised_host_name.key, an_address},

@@ -6,6 +6,7 @@
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/groups.hpp"
 #include "core/config/settings/logs.hpp"
+#include "core/config/settings/node.hpp"
 #include "core/config/settings/tiered_storage.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
@@ -31,9 +32,19 @@ std::size_t draw_share_of_settings(Dice& dice) {
     return dice.pick<std::size_t>({0, 4, 4, 10, 10, 20, 40});
 }
 
+bool is_flush_setting(std::string_view key) {
+    const auto names = [&](const auto& setting) {
+        return key == setting.key || std::ranges::any_of(setting.synonyms, [&](const char* one) {
+                   return one != nullptr && key == one;
+               });
+    };
+    return names(settings::flush_messages) || names(settings::flush_ms);
+}
+
 Definitions drawable_settings(config::Resource resource, const Plan& plan) {
     Definitions found;
     for (const config::Definition& setting : config::all_definitions()) {
+        if (plan.has_safe_defaults && is_flush_setting(setting.key)) continue;
         if (setting.resource == resource && can_draw(rule_of(setting), plan))
             found.push_back(&setting);
     }
@@ -189,8 +200,10 @@ void draw_further_settings(const Plan& plan, Dice& dice, const Scenario& setup, 
 }  // namespace
 
 bool has_durable_acks(const Scenario& scenario) {
-    const Settings::value_type wanted{settings::glasslog_durable_acks.key, "true"};
-    return std::ranges::count(scenario.broker_configs, wanted) > 0;
+    const Settings::value_type wanted[]{{settings::glasslog_durable_acks.key, "true"},
+                                        {settings::glasslog_defaults.key, "safe"}};
+    return std::ranges::find_first_of(scenario.broker_configs, wanted) !=
+           scenario.broker_configs.end();
 }
 
 void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
@@ -200,7 +213,11 @@ void draw_server_settings(const Plan& plan, Dice& dice, Scenario& scenario) {
     Settings& configs = scenario.broker_configs;
     if (plan.has(Feature::tiers))
         put(configs, settings::remote_log_storage_system_enable.key, "true");
-    if (plan.has(Feature::durable_acks)) put(configs, settings::glasslog_durable_acks.key, "true");
+    if (plan.has_safe_defaults) {
+        put(configs, settings::glasslog_defaults.key, "safe");
+    } else if (plan.has(Feature::durable_acks)) {
+        put(configs, settings::glasslog_durable_acks.key, "true");
+    }
     for (const config::Definition* const setting :
          drawable_settings(config::Resource::broker, plan)) {
         // Without these two, the generated members would be refused, and brokers would give up.

@@ -5,7 +5,7 @@ Runs are interleaved. The tables show the median of the rounds and their range.
 
   acks     Three processes, three replicas, min.insync.replicas=2, acks all, values of 1 KiB: the
            throughput, and the latency at a steady rate (--rate). It compares the default with
-           glasslog.durable.acks, and Apache Kafka's default with its flush.messages=1.
+           glasslog.defaults=kafka, and Apache Kafka's default with its flush.messages=1.
   checks   CPU seconds of one broker per GB that a consumer reads from the files, beside a program
            in which PartitionLog::State::checks_integrity() returns false (--unchecked-bin). The
            broker restarts before it is read, so it has no batch in memory. The files are in the
@@ -105,8 +105,8 @@ def measure_acks(options):
     def measure(settings, **which):
         return lambda: acks_figures(servers.Nodes(3, config={"min.insync.replicas": 2, **settings}, **which), options)
     measures = {
-        "Glasslog": measure({}, binary=options.broker_bin),
-        "Glasslog, durable": measure({"glasslog.durable.acks": "true"}, binary=options.broker_bin)}
+        "Glasslog, glasslog.defaults=kafka": measure({}, binary=options.broker_bin),
+        "Glasslog": measure({"glasslog.defaults": "safe"}, binary=options.broker_bin)}
     if options.kafka_peer:
         measures["Kafka"] = measure({}, home=options.kafka_peer)
         measures["Kafka, flush.messages=1"] = measure({"log.flush.interval.messages": 1},

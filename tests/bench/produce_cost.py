@@ -37,7 +37,7 @@ class CountedBroker(Broker):
 def instructions(program, load, request_count):
     """Of a whole process, from its start to its end."""
     batch = raw.batch(load.record_count, 100, int(time.time() * 1000))
-    with CountedBroker(program, arguments=["--reactors", "1"]) as broker:
+    with CountedBroker(program, arguments=["--reactors", "1", "--set", "glasslog.durable.acks=false"]) as broker:
         raw.first_produce(broker.address, "cost", time.monotonic() + 60)
         raw.produce_many(broker.address, "cost", batch, request_count, load.depth)
         broker.stop()

@@ -6,8 +6,10 @@ from harness.cluster import Cluster
 from harness.ports import free_port
 
 STOCK_JVM = "-Xms1G -Xmx1G -XX:+UseG1GC"  # what Kafka's start script gives a broker
-# Deleted topics leave the disk at once, and not during a later load.
-CONFIG = {"log.segment.delete.delay.ms": 100, "offsets.topic.replication.factor": 1,
+# Deleted topics leave the disk at once, and not during a later load. Both brokers do the same work
+# only with Kafka's defaults; durability.py measures ours.
+CONFIG = {"glasslog.defaults": "kafka",
+          "log.segment.delete.delay.ms": 100, "offsets.topic.replication.factor": 1,
           "transaction.state.log.replication.factor": 1, "transaction.state.log.min.isr": 1}
 
 

@@ -92,8 +92,10 @@ protected:
     ProduceCostTest()
         : node_(os::OsNodeConfig{.make_trace = {}}),
           broker_(node_.runtimes(),
-                  *broker::config_from(
-                      {{"log.dirs", root()}, {"listeners", "PLAINTEXT://127.0.0.1:0"}}, "test")) {
+                  *broker::config_from({{"log.dirs", root()},
+                                        {"listeners", "PLAINTEXT://127.0.0.1:0"},
+                                        {"glasslog.durable.acks", "false"}},
+                                       "test")) {
         broker_.start([this](auto started) { port_ = started.value().listening[0].port; });
         EXPECT_TRUE(node_.run_until([this] { return port_ != 0; }));
     }

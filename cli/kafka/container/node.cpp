@@ -114,7 +114,7 @@ private:
 
     Expected<void, InputError> check_zookeeper_protocol() {
         const std::string protocol = environment_.take({"KAFKA_ZOOKEEPER_PROTOCOL"});
-        if (protocol.empty() || protocol == "PLAINTEXT") return {};
+        if (protocol.empty() || protocol == "PLAINTEXT" || protocol == "SASL") return {};
         return Unexpected{
             InputError{"KAFKA_ZOOKEEPER_PROTOCOL",
                        "this protection is not supported",
@@ -195,7 +195,7 @@ private:
                                             : renamed->second;
                 if (!is_setting(key)) continue;
                 environment_.take({name});
-                if (value.empty() &&
+                if (value.empty() && key != settings::authorizer_class_name.key &&
                     !key.ends_with(settings::ssl_endpoint_identification_algorithm.key))
                     continue;
                 plan_.settings[key] =
@@ -448,23 +448,6 @@ private:
         // The other images wait for ZooKeeper before they start the broker.
         if (has(settings::zookeeper_connect))
             set_default(settings::zookeeper_connection_timeout, "60000");
-        // Bitnami's and wurstmeister's images begin with Kafka's sample file, which has one
-        // replica.
-        const bool is_alone = has_role("controller") &&
-                              items_of(text(settings::controller_quorum_voters)).size() == 1;
-        const bool lacks_id = !has(settings::broker_id) && !has(settings::node_id);
-        if (!is_alone && !lacks_id && !is_of_bitnami(environment_) && plan_.topics.empty() &&
-            !has(settings::advertised_host_name))
-            return;
-        set_default(settings::offsets_topic_replication_factor, "1");
-        if (!has(settings::zookeeper_connect) &&
-            !has(settings::share_coordinator_state_topic_replication_factor)) {
-            set_default(settings::share_coordinator_state_topic_replication_factor, "1");
-            set_default(settings::share_coordinator_state_topic_min_isr, "1");
-        }
-        if (has(settings::transaction_state_log_replication_factor)) return;
-        set_default(settings::transaction_state_log_replication_factor, "1");
-        set_default(settings::transaction_state_log_min_isr, "1");
     }
 
     void report_the_rest() {

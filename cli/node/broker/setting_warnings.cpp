@@ -3,6 +3,7 @@
 #include "cli/node/broker/node_flags.hpp"
 #include "cli/node/broker/variables.hpp"
 #include "cli/node/doctor/checks.hpp"
+#include "cli/node/doctor/safety.hpp"
 #include "core/base/internal_topics.hpp"
 #include "core/config/advice.hpp"
 #include "core/os/process.hpp"
@@ -68,14 +69,17 @@ std::optional<std::string> unread_variables_warning(const broker::Config& config
 
 }  // namespace
 
-std::vector<std::string> static_setting_warnings(const broker::Config& config) {
+std::vector<std::string> static_setting_warnings(const broker::Config& config, bool is_temporary) {
     std::vector<std::string> warnings = unknown_setting_warnings(config);
     if (const auto warning = unread_variables_warning(config)) warnings.push_back(*warning);
     Diagnoses found;
     diagnose_unused_settings(config, found);
     diagnose_advertised_ports(config, found);
-    for (const Diagnosis& one : found)
-        warnings.push_back(one.text);
+    if (!is_temporary) diagnose_durability(config, found);
+    if (!is_temporary) diagnose_weak_settings(config, found);
+    for (const Diagnosis& one : found) {
+        if (one.severity != Severity::ok) warnings.push_back(one.text);
+    }
     return warnings;
 }
 

@@ -1,5 +1,6 @@
 #include "cli/node/doctor/checks.hpp"
 
+#include "cli/node/broker/local_listeners.hpp"
 #include "core/config/advice.hpp"
 #include "core/config/modes.hpp"
 #include "core/config/settings/connections.hpp"
@@ -28,10 +29,6 @@ Diagnosis warn_if(bool is_bad,
                   std::string_view advice) {
     if (!is_bad) return {Severity::ok, check, found};
     return {Severity::warning, check, fmt::format("{}; {}", found, advice)};
-}
-
-bool is_loopback_host(std::string_view name) {
-    return name.starts_with("127.") || name == "::1" || name == "localhost";
 }
 
 // This is only a warning, because a proxy on this host may forward the port.
@@ -151,30 +148,6 @@ void diagnose_clock(const ClockFacts& facts, Diagnoses& out) {
                    fmt::format("the last change of the data directory is {} seconds in the future; "
                                "check the date of this machine",
                                seconds)});
-}
-
-void diagnose_durability(const broker::Config& config, Diagnoses& out) {
-    if (!config.roles.is_broker) return;
-    const metadata::Image no_topics;
-    const std::int64_t unsynced_count =
-        metadata::topic_settings({no_topics, config.properties, config.node_id}, "").flush_messages;
-    if (unsynced_count == 1) {
-        return out.push_back({Severity::ok,
-                              "disk",
-                              "records are synced before they are acknowledged; with acks=all, a "
-                              "power loss of all machines loses none"});
-    }
-    const std::string extent =
-        unsynced_count == settings::flush_messages.default_value
-            ? "all that the kernel has not written yet, usually the last 30 seconds"
-            : fmt::format("up to {} records of each partition", unsynced_count - 1);
-    out.push_back({Severity::warning,
-                   "disk",
-                   fmt::format("records are acknowledged before they are synced, so a power loss "
-                               "of all replicas can lose {}, also offsets and transactions; set "
-                               "{}=true on every broker",
-                               extent,
-                               settings::glasslog_durable_acks.key)});
 }
 
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out) {

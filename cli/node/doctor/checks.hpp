@@ -18,8 +18,9 @@ enum class Severity : std::uint8_t { ok, warning, failure };
 
 struct Diagnosis {
     Severity severity = Severity::ok;
-    std::string check;  // "ports", "limits", "disk", "files", "clock", "settings", "guests"
-    std::string text;   // what was found; unless it is ok, also what to do
+    std::string
+        check;  // "ports", "limits", "disk", "files", "topics", "clock", "settings", "guests"
+    std::string text;  // what was found; unless it is ok, also what to do
 };
 
 using Diagnoses = std::vector<Diagnosis>;
@@ -48,7 +49,6 @@ void diagnose_advertised(const broker::Config& config, Diagnoses& out);
 void diagnose_limits(const broker::Config& config, const LimitFacts& facts, Diagnoses& out);
 void diagnose_disk(const os::DiskFacts& facts, Diagnoses& out);
 void diagnose_clock(const ClockFacts& facts, Diagnoses& out);
-void diagnose_durability(const broker::Config& config, Diagnoses& out);
 void diagnose_unused_settings(const broker::Config& config, Diagnoses& out);
 
 }  // namespace glasslog::cli

@@ -3,6 +3,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/common/state_directory.hpp"
 #include "cli/node/broker/broker_id.hpp"
 #include "cli/node/broker/node_flags.hpp"
 #include "cli/node/broker/node_security.hpp"
@@ -10,6 +11,8 @@
 #include "cli/node/broker/store_settings.hpp"
 #include "cli/node/doctor/checks.hpp"
 #include "cli/node/doctor/reach.hpp"
+#include "cli/node/doctor/safety.hpp"
+#include "cli/node/doctor/stored_image.hpp"
 #include "cli/node/verify/check_directory.hpp"
 #include "core/base/internal_topics.hpp"
 #include "core/broker/config/node_options.hpp"
@@ -33,7 +36,8 @@ constexpr const char* doctor_examples =
     "  glasslog doctor\n"
     "  glasslog doctor --config server.properties --json\n"
     "Run it before the node starts, with the options of 'glasslog broker'. Without --data and\n"
-    "--config it checks /tmp/glasslog. Exit code 1 if a check fails; warnings do not count.";
+    "--config it checks the disk of $XDG_STATE_HOME. Exit code 1 if a check fails; warnings do\n"
+    "not count.";
 
 void examine_ports(const broker::Config& config, Diagnoses& out) {
     for (const auto& [listener, error] : try_ports(config)) {
@@ -119,6 +123,8 @@ Diagnoses examine_node(const broker::Config& config) {
     for (const std::string& directory : broker::log_directories(config))
         examine_files(directory, all);
     diagnose_durability(config, all);
+    diagnose_weak_settings(config, all);
+    diagnose_topics(stored_image(config.log_directory), config, all);
     examine_clock(config, all);
     broker::Config secured = config;
     if (const auto security = read_node_security(secured, "security"); !security)
@@ -140,8 +146,8 @@ const char* severity_name(Severity severity) {
 ExitCode run_doctor(DoctorFlags flags) {
     if (flags.node.config_file.empty()) {
         std::vector<std::string>& settings = flags.node.properties;  // later ones override this one
-        settings.insert(settings.begin(),
-                        fmt::format("log.dir={}", broker::Config().log_directory));
+        const auto usual = state_directory("node");
+        settings.insert(settings.begin(), "log.dir=" + (usual ? *usual : "glasslog-node"));
     }
     const auto config = config_of(flags.node);
     if (!config) return complain("doctor", config.error());

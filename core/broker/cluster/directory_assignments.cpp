@@ -1,5 +1,6 @@
 #include "core/broker/cluster/directory_assignments.hpp"
 
+#include "core/config/defaults.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/protocol/messages/cluster/assign_replicas_to_dirs.hpp"
 #include "core/storage/integrity/directory_check.hpp"
@@ -63,15 +64,27 @@ bool may_be_elected(const metadata::Image& image, const PartitionState& partitio
            has_self(partition.last_known_elr);
 }
 
+// If all replicas are on new disks, a leader would give the offsets of the lost records to others,
+// and groups would skip these. That needs the consent of an operator, who may still have a disk.
+bool needs_consent(const metadata::ConfigLayers& layers,
+                   const replication::PartitionId& id,
+                   const PartitionState& partition) {
+    return partition.leader == no_node && metadata::has_lost_all_disks(layers.image, partition) &&
+           config::has_safe_defaults(layers.file) &&
+           !metadata::topic_value(layers,
+                                  layers.image.find_topic(id.topic)->name,
+                                  settings::unclean_leader_election_enable);
+}
+
 // A replica on a new disk is empty. If a controller that compares no logs elected it as the last
 // known leader, the others would delete their records. So it stays offline until one of them leads.
-bool must_stay_offline(const metadata::Image& image, const PartitionState& partition, NodeId self) {
-    const auto has_old_disk = [&](NodeId node) {
-        return metadata::directory_of(partition, node) == metadata::lost_directory ||
-               !metadata::is_replica_offline(image, partition, node);
-    };
-    return partition.leader == no_node && !has_old_disk(self) &&
-           std::ranges::any_of(partition.replicas, has_old_disk);
+bool must_stay_offline(const metadata::ConfigLayers& layers, const replication::PartitionId& id) {
+    const PartitionState& partition = *layers.image.find_partition(id.topic, id.index);
+    if (partition.leader != no_node ||
+        !metadata::has_lost_disk(layers.image, partition, layers.broker))
+        return false;
+    return !metadata::has_lost_all_disks(layers.image, partition) ||
+           needs_consent(layers, id, partition);
 }
 
 void add_assignment(AssignReplicasToDirsRequest& request,
@@ -106,11 +119,16 @@ std::vector<storage::PartitionName> report_missing_folders(const storage::Opened
 BrokerEpoch epoch_of_complete_logs(const storage::OpenedDirectory& opened, runtime::Trace& sink) {
     if (!opened.clean_shutdown) return no_broker_epoch;
     // After a clean shutdown the recovery points are the log ends.
-    storage::OffsetCheckpoint missing =
+    const storage::OffsetCheckpoint& ends =
         opened.checkpoints.at(static_cast<std::size_t>(storage::CheckpointKind::recovery_point));
+    storage::OffsetCheckpoint missing = ends;
     std::erase_if(missing, [](const auto& entry) { return entry.second == Offset(0); });
     for (const storage::FoundPartition& found : opened.partitions) {
-        if (found.topic_id) missing.erase(found.name);
+        if (!found.topic_id) continue;
+        missing.erase(found.name);
+        // Without its line, a log that has lost its seal and its last segments would look whole.
+        if (!ends.contains(found.name) && found.name.topic != metadata_topic)
+            missing.emplace(found.name, Offset(0));
     }
     if (missing.empty()) return *opened.clean_shutdown;
     trace::log(sink,
@@ -126,11 +144,13 @@ DirectoryAssignments::DirectoryAssignments(const runtime::Runtime& runtime,
                                            ControllerChannel& channel,
                                            const Registrar& registrar,
                                            const metadata::Service& service,
-                                           const storage::LogDirectories& directories)
+                                           const storage::LogDirectories& directories,
+                                           const metadata::StaticConfigs& file)
     : runtime_(runtime),
       channel_(channel),
       registrar_(registrar),
       service_(service),
+      file_(file),
       own_(directories.opened(0).meta),
       has_one_directory_(directories.size() == 1) {}
 
@@ -227,6 +247,7 @@ void DirectoryAssignments::end_waits(std::size_t count) {
 // controller commits B, and would then keep this leader when A fails.
 void DirectoryAssignments::follow_image() {
     const metadata::ImagePtr image = service_.image();
+    if (!std::exchange(has_warned_, true)) warn_of_lost_disks(*image);
     for (auto at = moved_.begin(); at != moved_.end();) {
         const auto& [id, directory] = *at;
         const auto listed = listed_directory(*image, id, own_.node_id);
@@ -244,6 +265,26 @@ void DirectoryAssignments::follow_image() {
     }
 }
 
+void DirectoryAssignments::warn_of_lost_disks(const metadata::Image& image) {
+    std::vector<std::string> names;
+    for (const auto& [id, directory] : wanted_) {
+        const PartitionState* const state = image.find_partition(id.topic, id.index);
+        if (state != nullptr && !intact_.contains(id) &&
+            needs_consent({image, file_, own_.node_id}, id, *state))
+            names.push_back(fmt::format("{}-{}", image.find_topic(id.topic)->name, id.index));
+    }
+    if (names.empty()) return;
+    trace::log(
+        runtime_.trace,
+        trace::LogLevel::error,
+        "broker",
+        fmt::format("{} stays offline, because all its replicas were in log directories that "
+                    "are gone (such partitions: {}); bring a directory back, or give up the "
+                    "records with: glasslog elect --all --unclean",
+                    names.front(),
+                    names.size()));
+}
+
 void DirectoryAssignments::send() {
     if (is_asking_ || wanted_.empty()) return;
     const metadata::ImagePtr image = service_.image();
@@ -259,8 +300,7 @@ void DirectoryAssignments::send() {
     if (missing_reported_ && wanted_.empty()) return report_all();
     std::size_t count = 0;
     for (const auto& [id, directory] : wanted_) {
-        const PartitionState& state = *image->find_partition(id.topic, id.index);
-        if (!intact_.contains(id) && must_stay_offline(*image, state, own_.node_id)) continue;
+        if (!intact_.contains(id) && must_stay_offline({*image, file_, own_.node_id}, id)) continue;
         add_assignment(request, id, directory);
         corrected_.erase(id);
         if (++count == replicas_per_request_max) break;

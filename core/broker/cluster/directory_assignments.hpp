@@ -36,7 +36,8 @@ public:
                          ControllerChannel& channel,
                          const Registrar& registrar,
                          const metadata::Service& service,
-                         const storage::LogDirectories& directories);
+                         const storage::LogDirectories& directories,
+                         const metadata::StaticConfigs& file);
 
     // A replica without a folder is created again, empty, and must then not be elected. This
     // reports such replicas as offline, and calls `done` when the image shows that. Create no
@@ -68,6 +69,7 @@ private:
     void want(const replication::PartitionId& partition, const Uuid& directory);
     void note_move(const replication::PartitionId& partition, const Uuid& directory);
     void report_all();
+    void warn_of_lost_disks(const metadata::Image& image);
     void send();
     void send_later();
     void answered(bool is_accepted, std::size_t covered_count);
@@ -77,6 +79,7 @@ private:
     ControllerChannel& channel_;
     const Registrar& registrar_;
     const metadata::Service& service_;
+    const metadata::StaticConfigs& file_;
     storage::MetaProperties own_;
     bool has_one_directory_;
     UniqueFunction<void()> missing_reported_;
@@ -91,6 +94,7 @@ private:
     std::map<replication::PartitionId, Uuid> moved_;
     std::deque<runtime::Task> waits_;  // from await_moves(), at most one for each directory
     bool is_asking_ = false;
+    bool has_warned_ = false;
     runtime::Timer retry_timer_;
     runtime::Gate gate_;
 };

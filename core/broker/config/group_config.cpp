@@ -2,6 +2,7 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/groups.hpp"
 #include "core/config/settings/internal.hpp"
 #include "core/config/settings/share_groups.hpp"
@@ -116,8 +117,6 @@ void read_share(OptionReader& file, coordinator::ShareOptions& options) {
                  "less than group.share.session.timeout.ms");
     coordinator::ShareStateOptions& state = options.state;
     file.read(settings::share_coordinator_state_topic_num_partitions, state.partition_count);
-    file.read(settings::share_coordinator_state_topic_replication_factor, state.replication_factor);
-    file.read(settings::share_coordinator_state_topic_min_isr, state.min_isr);
     file.read(settings::share_coordinator_state_topic_segment_bytes, state.segment_bytes);
     file.read(settings::share_coordinator_updates_per_snapshot, state.updates_per_snapshot);
     file.read(settings::share_coordinator_write_timeout, state.write_timeout);
@@ -151,7 +150,6 @@ void read_streams(OptionReader& file, coordinator::StreamsOptions& options) {
 
 void read_offsets(OptionReader& file, coordinator::OffsetOptions& options) {
     file.read(settings::offsets_topic_num_partitions, options.partition_count);
-    file.read(settings::offsets_topic_replication_factor, options.replication_factor);
     file.read(settings::offsets_topic_segment_bytes, options.segment_bytes);
     file.read(settings::offset_metadata_max_bytes, options.metadata_bytes_max);
     file.read(settings::offsets_commit_timeout, options.commit_timeout);
@@ -162,8 +160,6 @@ void read_offsets(OptionReader& file, coordinator::OffsetOptions& options) {
 void read_transactions(OptionReader& file, coordinator::transaction::Options& options) {
     coordinator::transaction::TopicOptions& topic = options.topic;
     file.read(settings::transaction_state_log_num_partitions, topic.partition_count);
-    file.read(settings::transaction_state_log_replication_factor, topic.replication_factor);
-    file.read(settings::transaction_state_log_min_isr, topic.min_isr);
     file.read(settings::transaction_state_log_segment_bytes, topic.segment_bytes);
     file.read(settings::transaction_max_timeout, options.timeout_max);
     file.read(settings::transactional_id_expiration, options.id_expiration);
@@ -173,19 +169,11 @@ void read_transactions(OptionReader& file, coordinator::transaction::Options& op
 }  // namespace
 
 Expected<void, InputError> read_groups(const std::string& where, Config& config) {
-    // A node without a quorum or ZooKeeper will never have a second broker.
-    if (!config.zookeeper && config.quorum.voters.empty() &&
-        config.quorum.bootstrap_servers.empty()) {
-        config.groups.offsets.replication_factor = 1;
-        config.transactions.topic.replication_factor = 1;
-        config.transactions.topic.min_isr = 1;
-        config.groups.share.state.replication_factor = 1;
-        config.groups.share.state.min_isr = 1;
-    }
     OptionReader file(where, config);
     read_classic(file, config.groups.classic);
     read_consumer(file, config.groups.consumer);
     read_share(file, config.groups.share);
+    config.groups.share.reads_committed = config::has_safe_defaults(config.properties);
     read_streams(file, config.groups.streams);
     read_offsets(file, config.groups.offsets);
     file.read(settings::glasslog_groups_memory_bytes, config.groups.memory_bytes_max);

@@ -1,16 +1,16 @@
 // DescribeConfigs and ListConfigResources, from the image of this reactor.
 
-#include "core/broker/handlers/auto_create.hpp"
+#include "core/broker/cluster/internal_replicas.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/config/advice.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/connections.hpp"
-#include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/security.hpp"
-#include "core/config/settings/share_groups.hpp"
-#include "core/config/settings/transactions.hpp"
 #include "core/config/values.hpp"
+#include "core/metadata/configs/redundancy.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/configs/describe_configs.hpp"
 #include "core/protocol/messages/configs/list_config_resources.hpp"
@@ -106,23 +106,23 @@ Properties values_in_effect(const Reactor& reactor) {
     for (const ListenerAddress& one : config.listeners)
         listeners.push_back(fmt::format("{}://{}", one.bind.name, one.bind.endpoint.text()));
     const auto text = [](auto value) { return fmt::format("{}", value); };
-    const auto& transactions = config.transactions.topic;
-    const auto& shares = config.groups.share.state;
     Properties values{
         {settings::broker_id.key, text(config.node_id)},
         {settings::listeners.key, fmt::format("{}", fmt::join(listeners, ","))},
         {settings::log_dir.key, config.log_directory},
         {settings::max_connections.key, text(config.connection_count_max)},
         {settings::node_id.key, text(config.node_id)},
-        {settings::offsets_topic_replication_factor.key, text(offsets_replication_factor(reactor))},
         {settings::queued_max_request_bytes.key, text(queued_request_bytes_max(config))},
-        {settings::sasl_server_max_receive_size.key, text(config.security.login_bytes_max)},
-        {settings::share_coordinator_state_topic_min_isr.key, text(shares.min_isr)},
-        {settings::share_coordinator_state_topic_replication_factor.key,
-         text(shares.replication_factor)},
-        {settings::transaction_state_log_min_isr.key, text(transactions.min_isr)},
-        {settings::transaction_state_log_replication_factor.key,
-         text(transactions.replication_factor)}};
+        {settings::sasl_server_max_receive_size.key, text(config.security.login_bytes_max)}};
+    for (const InternalTopic& topic : internal_topics) {
+        const Redundancy redundancy = redundancy_of(topic, config.properties, reactor.image());
+        values[topic.factor_key] = text(redundancy.replication_factor);
+        if (topic.min_isr_key != nullptr) values[topic.min_isr_key] = text(redundancy.min_isr);
+    }
+    if (config::has_safe_defaults(config.properties)) {
+        values[settings::default_replication_factor.key] =
+            text(metadata::safe_replicas_on(std::ssize(reactor.image().brokers)));
+    }
     for (const config::Definition* definition : config::listed(ConfigResourceType::broker)) {
         // Without a map, the names of protocols stand for themselves, as Kafka's default says.
         if (definition->key == settings::listener_security_protocol_map.key) continue;

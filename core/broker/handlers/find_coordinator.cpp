@@ -8,14 +8,9 @@
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
-#include "core/config/settings/groups.hpp"
-#include "core/config/settings/share_groups.hpp"
-#include "core/config/settings/tiered_storage.hpp"
-#include "core/config/settings/transactions.hpp"
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
-#include "core/trace/log.hpp"
 
 #include <algorithm>
 
@@ -32,46 +27,12 @@ FoundCoordinator no_coordinator(const std::string& key, WireError error, std::st
     return {key, no_node, "", -1, error, std::move(message)};
 }
 
-// The topic whose leaders are the coordinators for a type of key.
-struct CoordinatorTopic {
-    std::string_view name;
-    std::string_view factor_setting;
-    std::int64_t replication_factor = 0;
-};
-
-std::optional<CoordinatorTopic> coordinator_topic(const Reactor& reactor, KeyType type) {
-    if (type == KeyType::group) {
-        return CoordinatorTopic{offsets_topic,
-                                settings::offsets_topic_replication_factor.key,
-                                offsets_replication_factor(reactor)};
-    }
-    if (type == KeyType::share && !reactor.config().zookeeper) {
-        return CoordinatorTopic{share_state_topic,
-                                settings::share_coordinator_state_topic_replication_factor.key,
-                                reactor.config().groups.share.state.replication_factor};
-    }
-    if (type != KeyType::transaction) return std::nullopt;
-    return CoordinatorTopic{transaction_topic,
-                            settings::transaction_state_log_replication_factor.key,
-                            reactor.config().transactions.topic.replication_factor};
-}
-
-// Starts to create the topic if it can. Returns the message for the client.
-std::string prepare_topic(Reactor& reactor, const CoordinatorTopic& topic) {
-    const auto broker_count = std::ssize(reactor.image().brokers);
-    if (broker_count >= topic.replication_factor) {
-        auto_create_topic(reactor, std::string(topic.name));
-        return fmt::format("{} is being created", topic.name);
-    }
-    const std::string message = fmt::format(
-        "cannot create {}: {} is {}, but the number of brokers is {}; start more brokers, or "
-        "lower the setting",
-        topic.name,
-        topic.factor_setting,
-        topic.replication_factor,
-        broker_count);
-    trace::log(reactor.runtime().trace, trace::LogLevel::warning, "coordinator", message);
-    return message;
+// Returns the topic whose leaders are the coordinators for a type of key.
+std::optional<std::string_view> coordinator_topic(const Reactor& reactor, KeyType type) {
+    if (type == KeyType::group) return offsets_topic;
+    if (type == KeyType::transaction) return transaction_topic;
+    if (type == KeyType::share && !reactor.config().zookeeper) return share_state_topic;
+    return std::nullopt;
 }
 
 // A key of a share group is GROUP:TOPIC-ID:PARTITION.
@@ -83,13 +44,13 @@ bool is_valid_key(const FindCall& call, const std::string& key) {
 std::vector<FoundCoordinator> find_coordinators(Reactor& reactor, const FindCall& call) {
     const metadata::Image& image = reactor.image();
     const auto type = static_cast<KeyType>(call.body.key_type);
-    const std::optional<CoordinatorTopic> wanted = coordinator_topic(reactor, type);
-    const metadata::Topic* topic = wanted ? image.find_topic(wanted->name) : nullptr;
+    const std::optional<std::string_view> wanted = coordinator_topic(reactor, type);
+    const metadata::Topic* topic = wanted ? image.find_topic(*wanted) : nullptr;
     const auto is_valid = [&](const std::string& key) { return wanted && is_valid_key(call, key); };
     std::string missing =
-        fmt::format("the key's partition of {} has no leader", wanted ? wanted->name : "");
+        fmt::format("the key's partition of {} has no leader", wanted.value_or(""));
     if (topic == nullptr && std::ranges::any_of(call.body.coordinator_keys, is_valid))
-        missing = prepare_topic(reactor, *wanted);
+        missing = prepare_internal_topic(reactor, *wanted);
     const ClientView view(image, call.listener);
     const auto find_one = [&](const std::string& key) {
         if (!is_valid(key))
@@ -130,22 +91,6 @@ void handle_find_coordinator(Reactor& reactor, FindCall call) {
 }
 
 }  // namespace
-
-void prepare_offsets_topic(Reactor& reactor) {
-    prepare_topic(reactor, *coordinator_topic(reactor, KeyType::group));
-}
-
-void prepare_share_state_topic(Reactor& reactor) {
-    prepare_topic(reactor, *coordinator_topic(reactor, KeyType::share));
-}
-
-void prepare_remote_metadata_topic(Reactor& reactor) {
-    prepare_topic(
-        reactor,
-        {remote_log_metadata_topic,
-         settings::remote_log_metadata_topic_replication_factor.key,
-         remote_metadata_setting(reactor, settings::remote_log_metadata_topic_replication_factor)});
-}
 
 Routes find_coordinator_routes() {
     return routes_to<handle_find_coordinator>;

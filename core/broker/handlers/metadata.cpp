@@ -4,24 +4,15 @@
 #include "core/protocol/messages/topics/metadata.hpp"
 
 #include "core/broker/client_view.hpp"
-#include "core/broker/config/node_options.hpp"
 #include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/config/settings/connections.hpp"
-#include "core/config/settings/groups.hpp"
 #include "core/config/settings/logs.hpp"
-#include "core/config/settings/tiered_storage.hpp"
-#include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
-#include "core/coordinator/group/driver/service.hpp"
-#include "core/coordinator/share/machine/state_coordinator.hpp"
-#include "core/coordinator/transaction/driver/transaction_topic.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/protocol/messages/cluster/describe_cluster.hpp"
-#include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/protocol/messages/topics/describe_topic_partitions.hpp"
-#include "core/trace/log.hpp"
 
 #include <algorithm>
 #include <set>
@@ -39,7 +30,6 @@ constexpr std::int32_t not_asked = INT32_MIN;
 // One request creates at most this many topics automatically. Clients repeat the request while
 // topics are missing.
 constexpr std::size_t created_per_request_max = 100;
-constexpr std::size_t asks_while_creating_max = 1'000;  // leaves the rest to Produce
 
 // What the response shows depends on the version of the request.
 struct Shown {
@@ -383,143 +373,7 @@ void handle_describe_topic_partitions(Reactor& reactor,
     call.answer(response);
 }
 
-protocol::CreateTopicsRequest::Topic transaction_topic_to_create(
-    const coordinator::transaction::TopicOptions& options) {
-    return {.name = std::string(transaction_topic),
-            .num_partitions = static_cast<std::int32_t>(options.partition_count),
-            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
-            .configs = {{settings::cleanup_policy.key, "compact"},
-                        {settings::compression_type.key, "uncompressed"},
-                        {settings::min_insync_replicas.key, std::to_string(options.min_isr)},
-                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)},
-                        {settings::unclean_leader_election_enable.key, "false"}}};
-}
-
-protocol::CreateTopicsRequest::Topic share_topic_to_create(
-    const coordinator::ShareStateOptions& options) {
-    return {.name = std::string(share_state_topic),
-            .num_partitions = static_cast<std::int32_t>(options.partition_count),
-            .replication_factor = static_cast<std::int16_t>(options.replication_factor),
-            .configs = {{settings::cleanup_policy.key, "delete"},
-                        {settings::compression_type.key, "producer"},
-                        {settings::min_insync_replicas.key, std::to_string(options.min_isr)},
-                        {settings::retention_bytes.key, "-1"},
-                        {settings::retention_ms.key, "-1"},
-                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)}}};
-}
-
-// A lost record of this topic makes a segment unreadable, so retention must not delete any.
-protocol::CreateTopicsRequest::Topic remote_metadata_topic_to_create(const Reactor& reactor) {
-    const auto value = [&](const config::Setting<std::int32_t>& setting) {
-        return std::min<std::int64_t>(remote_metadata_setting(reactor, setting), INT16_MAX);
-    };
-    const std::int64_t factor = value(settings::remote_log_metadata_topic_replication_factor);
-    const std::int64_t min_isr =
-        std::min(value(settings::remote_log_metadata_topic_min_isr), factor);
-    return {.name = std::string(remote_log_metadata_topic),
-            .num_partitions = static_cast<std::int32_t>(
-                value(settings::remote_log_metadata_topic_num_partitions)),
-            .replication_factor = static_cast<std::int16_t>(factor),
-            .configs = {{settings::cleanup_policy.key, "delete"},
-                        {settings::flush_messages.key, "1"},
-                        {settings::min_insync_replicas.key, std::to_string(min_isr)},
-                        {settings::retention_bytes.key, "-1"},
-                        {settings::retention_ms.key, "-1"},
-                        {settings::unclean_leader_election_enable.key, "false"}}};
-}
-
-protocol::CreateTopicsRequest::Topic topic_to_create(const Reactor& reactor,
-                                                     const std::string& name) {
-    const Config& config = reactor.config();
-    if (name == transaction_topic) return transaction_topic_to_create(config.transactions.topic);
-    if (name == share_state_topic) return share_topic_to_create(config.groups.share.state);
-    if (name == remote_log_metadata_topic) return remote_metadata_topic_to_create(reactor);
-    if (name != offsets_topic)
-        return {.name = name, .num_partitions = -1, .replication_factor = -1};
-    const coordinator::OffsetOptions& options = config.groups.offsets;
-    return {.name = name,
-            .num_partitions = static_cast<std::int32_t>(options.partition_count),
-            .replication_factor = static_cast<std::int16_t>(offsets_replication_factor(reactor)),
-            .configs = {{settings::cleanup_policy.key, "compact"},
-                        {settings::compression_type.key, "producer"},
-                        {settings::segment_bytes.key, std::to_string(options.segment_bytes)}}};
-}
-
-// Brokers that start later get no replica of the topic by themselves.
-void warn_of_few_replicas(const Reactor& reactor, const protocol::CreateTopicsResponse& response) {
-    const std::int64_t wanted = reactor.config().groups.offsets.replication_factor;
-    for (const auto& topic : response.topics) {
-        if (topic.name != offsets_topic || topic.error_code != WireError::none ||
-            topic.replication_factor >= wanted)
-            continue;
-        trace::log(reactor.runtime().trace,
-                   trace::LogLevel::warning,
-                   "coordinator",
-                   fmt::format("created {0} with replication factor {1} instead of {2}, because no "
-                               "other broker is running; when {2} brokers run, protect the offsets "
-                               "of groups with: glasslog reassign {0} --replication-factor {2}; in "
-                               "a new cluster, set offsets.topic.replication.factor",
-                               topic.name,
-                               topic.replication_factor,
-                               wanted));
-    }
-}
-
-// Controllers of Apache Kafka accept the anonymous user unless they have an authorizer.
-Requester own_requester(const Config& config) {
-    return config.security.authorizer ? Requester{std::string(node_principal)} : Requester();
-}
-
-void create_in_background(Reactor& reactor, protocol::CreateTopicsRequest::Topic topic) {
-    if (reactor.ask_count() >= asks_while_creating_max) return;
-    protocol::CreateTopicsRequest request;
-    request.topics.push_back(std::move(topic));
-    const bool is_asked = reactor.ask<bool>(
-        ReactorId(0),
-        [request = std::move(request)](Reactor& there, AnswerDone<bool> reply) mutable {
-            there.control().forward(std::move(request),
-                                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
-                                    own_requester(there.config()),
-                                    [&there, reply = std::move(reply)](
-                                        const protocol::CreateTopicsResponse& response) mutable {
-                                        warn_of_few_replicas(there, response);
-                                        reply(true);
-                                    });
-        },
-        [](bool) {});
-    ignore(is_asked, "the client retries");
-}
-
 }  // namespace
-
-std::int64_t remote_metadata_setting(const Reactor& reactor,
-                                     const config::Setting<std::int32_t>& setting) {
-    const Config& config = reactor.config();
-    return config.find(setting) != nullptr || is_part_of_cluster(config) ? config.get(setting) : 1;
-}
-
-std::int64_t offsets_replication_factor(const Reactor& reactor) {
-    const Config& config = reactor.config();
-    const std::int64_t wanted = config.groups.offsets.replication_factor;
-    if (!config.zookeeper || config.find(settings::offsets_topic_replication_factor) != nullptr)
-        return wanted;
-    std::int64_t live_count = 0;
-    reactor.image().brokers.for_each([&](NodeId, const auto& broker) {
-        if (!broker->is_fenced) ++live_count;
-    });
-    // The image has no live broker until the controller has sent the metadata.
-    return live_count == 0 ? wanted : std::min(wanted, live_count);
-}
-
-void auto_create_topic(Reactor& reactor, const std::string& name) {
-    create_in_background(reactor, topic_to_create(reactor, name));
-}
-
-void create_dead_letter_topic(Reactor& reactor, const std::string& name) {
-    protocol::CreateTopicsRequest::Topic topic = topic_to_create(reactor, name);
-    topic.configs.push_back({settings::errors_deadletterqueue_group_enable.key, "true"});
-    create_in_background(reactor, std::move(topic));
-}
 
 Routes metadata_routes() {
     return routes_to<handle_metadata, handle_describe_cluster, handle_describe_topic_partitions>;

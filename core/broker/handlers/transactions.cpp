@@ -182,7 +182,8 @@ void add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call, 
 
 void handle_add_offsets(Reactor& reactor, Call<protocol::AddOffsetsToTxnRequest> call) {
     // A producer looks up the group only after this request, so nobody else may create the topic.
-    if (reactor.image().find_topic(offsets_topic) == nullptr) prepare_offsets_topic(reactor);
+    if (reactor.image().find_topic(offsets_topic) == nullptr)
+        prepare_internal_topic(reactor, offsets_topic);
     add_offsets(reactor, std::move(call), reactor.runtime().clock.now() + coordinator_wait_max);
 }
 

@@ -110,11 +110,11 @@ inline constexpr Setting<std::int32_t> offsets_topic_num_partitions{
 inline constexpr Setting<std::int16_t> offsets_topic_replication_factor{
     .key = "offsets.topic.replication.factor",
     .default_value = 3,
-    .default_note = "3; for a single node 1; in ZooKeeper mode at most the live brokers",
+    .default_note = "3, or all brokers",
     .bounds = at_least(1),
     .about =
-        "The topic __consumer_offsets is created with this many replicas. No group works until so "
-        "many brokers run."};
+        "The topic __consumer_offsets is created with this many replicas, and no group works until "
+        "so many brokers run. Without this setting, it gains replicas as brokers join."};
 
 inline constexpr Setting<std::int32_t> offsets_topic_segment_bytes{
     .key = "offsets.topic.segment.bytes",

@@ -30,6 +30,7 @@ inline constexpr Setting<std::int32_t> num_partitions{
 inline constexpr Setting<std::int32_t> default_replication_factor{
     .key = "default.replication.factor",
     .default_value = 1,
+    .default_note = "3, or all brokers; with glasslog.defaults=kafka, 1",
     .bounds = between(1, INT16_MAX),
     .about =
         "Each partition of a new topic gets this many replicas, unless the request names a "
@@ -121,10 +122,12 @@ inline constexpr Setting<Text> log_cleaner_io_max_bytes_per_second{
 inline constexpr Setting<bool> glasslog_durable_acks{
     .key = "glasslog.durable.acks",
     .default_value = false,
+    .default_note = "true where no flush setting is written; with glasslog.defaults=kafka, false",
     .scope = Scope::file_only,
     .about =
-        "Every replica syncs a record before it confirms it, in all topics, so acknowledged "
-        "records survive a power loss of all machines. Set it on every broker."};
+        "Every replica syncs a record before it confirms it, so acknowledged records survive a "
+        "power loss of all hosts. If you write true, it also overrides flush.messages and "
+        "flush.ms."};
 
 inline constexpr Setting<Duration> log_flush_offset_checkpoint_interval{
     .key = "log.flush.offset.checkpoint.interval.ms",

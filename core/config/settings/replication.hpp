@@ -122,6 +122,14 @@ inline constexpr Setting<Text> replica_alter_log_dirs_io_max_bytes_per_second{
     .scope = Scope::run_time_only,
     .about = "Replicas move between the log directories of a broker at no more than this rate."};
 
+inline constexpr Setting<bool> glasslog_min_insync_replicas_written{
+    .key = "glasslog.min.insync.replicas.written",
+    .default_value = false,
+    .scope = Scope::run_time_only,
+    .about =
+        "The controller sets this when you set min.insync.replicas=1 for all brokers. New topics "
+        "then follow that value, and do not get min.insync.replicas=2."};
+
 inline constexpr Setting<Text> cordoned_log_dirs{
     .key = "cordoned.log.dirs",
     .type = Type::list,

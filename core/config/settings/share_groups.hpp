@@ -110,16 +110,17 @@ inline constexpr Setting<std::int32_t> share_coordinator_state_topic_num_partiti
 inline constexpr Setting<std::int16_t> share_coordinator_state_topic_replication_factor{
     .key = "share.coordinator.state.topic.replication.factor",
     .default_value = 3,
-    .default_note = "3; for a single node 1",
+    .default_note = "3, or all brokers",
     .bounds = at_least(1),
     .about =
-        "The topic __share_group_state is created with this many replicas. No share group gets "
-        "records until so many brokers run."};
+        "The topic __share_group_state is created with this many replicas, and no share group gets "
+        "records until so many brokers run. Without this setting, it gains replicas as brokers "
+        "join."};
 
 inline constexpr Setting<std::int16_t> share_coordinator_state_topic_min_isr{
     .key = "share.coordinator.state.topic.min.isr",
     .default_value = 2,
-    .default_note = "2; for a single node 1",
+    .default_note = "2 from three replicas on, else 1",
     .bounds = at_least(1),
     .about = "The topic __share_group_state is created with this min.insync.replicas."};
 
@@ -156,6 +157,7 @@ inline constexpr std::string_view isolation_levels[] = {"read_committed", "read_
 inline constexpr GroupSetting<Text> share_isolation_level{
     .key = "share.isolation.level",
     .default_value = "read_uncommitted",
+    .default_note = "read_committed; with glasslog.defaults=kafka, read_uncommitted",
     .bounds = one_of(isolation_levels),
     .about =
         "With read_committed, the share group gets the records of a transaction only once it has "

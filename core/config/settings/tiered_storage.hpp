@@ -169,17 +169,17 @@ inline constexpr Setting<std::int32_t> remote_log_metadata_topic_num_partitions{
 inline constexpr Setting<std::int32_t> remote_log_metadata_topic_replication_factor{
     .key = "rlmm.config.remote.log.metadata.topic.replication.factor",
     .default_value = 3,
-    .default_note = "3; for a single node 1",
+    .default_note = "3, or all brokers",
     .bounds = at_least(1),
     .scope = Scope::file_only,
     .about =
-        "The topic __remote_log_metadata is created with this many replicas. Nothing is tiered "
-        "until so many brokers run."};
+        "The topic __remote_log_metadata is created with this many replicas, and nothing is tiered "
+        "until so many brokers run. Without this setting, it gains replicas as brokers join."};
 
 inline constexpr Setting<std::int32_t> remote_log_metadata_topic_min_isr{
     .key = "rlmm.config.remote.log.metadata.topic.min.isr",
     .default_value = 2,
-    .default_note = "2; for a single node 1",
+    .default_note = "2 from three replicas on, else 1",
     .bounds = at_least(1),
     .scope = Scope::file_only,
     .about = "The topic __remote_log_metadata is created with this min.insync.replicas."};

@@ -133,8 +133,8 @@ inline constexpr TopicSetting<std::int64_t> flush_messages{
     .bounds = at_least(1),
     .synonyms = {"log.flush.interval.messages"},
     .about =
-        "The log is synced to the disk after this many records. By default, replication alone "
-        "protects records from a loss of power."};
+        "The log is synced to the disk after this many records. If you write this or flush.ms, the "
+        "topic no longer has durable acknowledgements by default (glasslog.durable.acks)."};
 
 inline constexpr TopicSetting<std::int64_t> flush_ms{
     .key = "flush.ms",
@@ -195,6 +195,8 @@ inline constexpr TopicSetting<std::int64_t> message_timestamp_after_max_ms{
 inline constexpr TopicSetting<std::int32_t> min_insync_replicas{
     .key = "min.insync.replicas",
     .default_value = 1,
+    .default_note =
+        "2 for a new topic with three replicas or more, else 1; with glasslog.defaults=kafka, 1",
     .bounds = at_least(1),
     .synonyms = {"min.insync.replicas"},
     .about =

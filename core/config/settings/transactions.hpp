@@ -31,16 +31,17 @@ inline constexpr Setting<std::int32_t> transaction_state_log_num_partitions{
 inline constexpr Setting<std::int16_t> transaction_state_log_replication_factor{
     .key = "transaction.state.log.replication.factor",
     .default_value = 3,
-    .default_note = "3; for a single node 1",
+    .default_note = "3, or all brokers",
     .bounds = at_least(1),
     .about =
-        "The topic __transaction_state is created with this many replicas. No transaction can "
-        "begin until so many brokers run."};
+        "The topic __transaction_state is created with this many replicas, and no transaction "
+        "begins "
+        "until so many brokers run. Without this setting, it gains replicas as brokers join."};
 
 inline constexpr Setting<std::int32_t> transaction_state_log_min_isr{
     .key = "transaction.state.log.min.isr",
     .default_value = 2,
-    .default_note = "2; for a single node 1",
+    .default_note = "2 from three replicas on, else 1",
     .bounds = at_least(1),
     .about = "The topic __transaction_state is created with this min.insync.replicas."};
 

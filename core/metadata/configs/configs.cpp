@@ -1,5 +1,6 @@
 #include "core/metadata/configs/configs.hpp"
 
+#include "core/config/defaults.hpp"
 #include "core/config/settings/groups.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/share_groups.hpp"
@@ -306,6 +307,11 @@ std::vector<ConfigEntry> describe_group(const ConfigLayers& layers, std::string_
     std::vector<ConfigEntry> entries;
     for (const config::Definition* definition : config::listed(ConfigResourceType::group))
         entries.push_back(describe_key(*definition, broker, values, ConfigSource::dynamic_group));
+    ConfigEntry& isolation = *std::ranges::find(entries,
+                                                std::string(settings::share_isolation_level.key),
+                                                &ConfigEntry::name);
+    if (isolation.source == ConfigSource::default_value && config::has_safe_defaults(layers.file))
+        isolation.value = isolation.synonyms.front().value = "read_committed";
     return entries;
 }
 
@@ -403,6 +409,15 @@ TopicSettings settings_from(const ConfigLayers& layers, const ConfigValues& valu
             .local_retention_bytes = value(settings::local_retention_bytes)};
 }
 
+// A flush setting that somebody wrote keeps Kafka's meaning, unless durability is written too.
+bool has_durable_acks(const ConfigLayers& layers, std::string_view topic) {
+    if (layers.file.contains(settings::glasslog_durable_acks.key))
+        return config::value_in(layers.file, settings::glasslog_durable_acks);
+    return config::has_safe_defaults(layers.file) &&
+           !configured_for_topic(layers, topic, settings::flush_messages.key) &&
+           !configured_for_topic(layers, topic, settings::flush_ms.key);
+}
+
 struct RetentionPair {
     std::string_view unit;
     std::int64_t local = -2;
@@ -456,7 +471,7 @@ TopicSettings topic_settings(const ConfigLayers& layers, std::string_view topic)
         settings.flush_messages = 1;
         settings.is_deleting = settings.is_compacting = false;
     }
-    if (broker_value(layers, settings::glasslog_durable_acks) ||
+    if (has_durable_acks(layers, topic) ||
         (is_internal_topic(topic) && has_synced_topic(layers.image)))
         settings.flush_messages = 1;
     // A share coordinator deletes old snapshots some minutes after it has written new ones. If

@@ -2,7 +2,9 @@
 
 #include "core/base/check.hpp"
 #include "core/config/catalogue.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/client_metrics.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/controller/controller.hpp"
@@ -324,6 +326,13 @@ private:
             return Refusal{WireError::invalid_config,
                            "min.insync.replicas of the cluster cannot be removed; list it too"};
         }
+        // Otherwise this 1 would pass for the one that the controller has stored by itself.
+        if (listed_.contains(settings::min_insync_replicas.key) &&
+            resource_.resource_name.empty() &&
+            config::value_in(after_, settings::min_insync_replicas) == 1 &&
+            finalized_level(layers_.image, elr_version) > 0 &&
+            config::has_safe_defaults(layers_.file))
+            after_[settings::glasslog_min_insync_replicas_written.key] = "true";
         return std::nullopt;
     }
 

@@ -2,6 +2,7 @@
 // KIP-966; docs/explanation/controller.md, "Elections".
 
 #include "core/base/check.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/image/directories.hpp"
@@ -123,6 +124,15 @@ Controller::Outcome Controller::elect_leader(const Topic& topic,
     PartitionTarget target;
     const LogComparison comparison = compare_logs(topic, index);
     if (!is_preferred) target.most_complete = longest_available(comparison);
+    // With safe defaults, brokers keep such replicas offline until an operator asks for this
+    // election. The winner then reports its new directory.
+    if (!is_preferred && has_lost_all_disks(image_, *before) &&
+        config::has_safe_defaults(options_.file) && !allows_unclean_election(topic)) {
+        const auto running = std::ranges::find_if(before->replicas, [this](NodeId node) {
+            return is_active(image_, node);
+        });
+        if (running != before->replicas.end()) target.directory = {*running, unassigned_directory};
+    }
     ChangeScope scope = scope_of(topic, kind);
     scope.presence.leaves = withdrawn_member(*before, comparison);
     auto change = change_partition({topic.id, index}, *before, target, scope);

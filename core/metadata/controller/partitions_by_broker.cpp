@@ -72,6 +72,14 @@ const PartitionsByBroker::Mentions& PartitionsByBroker::topics_of(NodeId broker)
     return at == brokers_.end() ? nothing : at->second.topics;
 }
 
+std::vector<NodeId> PartitionsByBroker::brokers() const {
+    std::vector<NodeId> all;
+    for (const auto& [id, share] : brokers_) {
+        if (!share.topics.empty()) all.push_back(id);
+    }
+    return all;
+}
+
 bool PartitionsByBroker::leads_anything(NodeId broker) const {
     const auto at = brokers_.find(broker);
     return at != brokers_.end() && at->second.leader_count > 0;

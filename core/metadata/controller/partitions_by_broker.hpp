@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <map>
+#include <vector>
 
 namespace glasslog::metadata {
 
@@ -25,6 +26,9 @@ public:
 
     // Empty if the broker has no replicas.
     const Mentions& topics_of(NodeId broker) const;
+
+    // Those that have replicas.
+    std::vector<NodeId> brokers() const;
 
     bool leads_anything(NodeId broker) const;
 

@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/random.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <algorithm>
@@ -142,6 +143,15 @@ private:
 };
 
 }  // namespace
+
+std::vector<UsableBroker> usable_brokers(const Image& image) {
+    std::vector<UsableBroker> usable;
+    image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
+        if (broker->is_in_controlled_shutdown || is_cordoned(image, id)) return;
+        usable.push_back({id, broker->rack, broker->is_fenced});
+    });
+    return usable;
+}
 
 std::vector<std::vector<NodeId>> place(const std::vector<UsableBroker>& brokers,
                                        const PlacementRequest& request) {

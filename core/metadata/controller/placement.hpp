@@ -5,6 +5,7 @@
 // racks. Source: Kafka's StripedReplicaPlacer (KIP-631); docs/explanation/controller.md.
 
 #include "core/base/ids.hpp"
+#include "core/metadata/image/image.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -18,6 +19,9 @@ struct UsableBroker {
     std::optional<std::string> rack;  // nullopt: all such brokers form one rack
     bool is_fenced = false;           // can have replicas, but not lead
 };
+
+// The brokers that may get new replicas: those that are neither cordoned nor shutting down.
+std::vector<UsableBroker> usable_brokers(const Image& image);
 
 struct PlacementRequest {
     std::int32_t partition_count = 0;

@@ -3,8 +3,10 @@
 #include "core/config/settings/topics.hpp"
 
 #include "core/base/check.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/values.hpp"
+#include "core/metadata/configs/redundancy.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/placement.hpp"
 #include "core/metadata/controller/refusal.hpp"
@@ -29,15 +31,6 @@ std::optional<Refusal> name_refusal(std::string_view name) {
     auto complaint = topic_name_complaint(name);
     if (!complaint) return std::nullopt;
     return Refusal{WireError::invalid_topic_exception, std::move(*complaint)};
-}
-
-std::vector<UsableBroker> usable_brokers(const Image& image) {
-    std::vector<UsableBroker> usable;
-    image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) {
-        if (broker->is_in_controlled_shutdown || is_cordoned(image, id)) return;
-        usable.push_back({id, broker->rack, broker->is_fenced});
-    });
-    return usable;
 }
 
 protocol::PartitionRecord partition_record(const Image& image,
@@ -100,8 +93,11 @@ class TopicCreation {
 public:
     using Wanted = protocol::CreateTopicsRequest::Topic;
 
-    TopicCreation(const ConfigLayers& layers, const Wanted& wanted, const Uuid& id)
-        : layers_(layers), wanted_(wanted), id_(id) {}
+    TopicCreation(const ConfigLayers& layers,
+                  const PartitionsByBroker& by_broker,
+                  const Wanted& wanted,
+                  const Uuid& id)
+        : layers_(layers), by_broker_(by_broker), wanted_(wanted), id_(id) {}
 
     // The requested number of partitions; 0 if it is invalid.
     static std::int64_t partition_count(const ConfigLayers& layers, const Wanted& wanted) {
@@ -127,7 +123,13 @@ public:
                                        *other)};
         }
         if (auto refusal = take_configs()) return refusal;
-        return wanted_.assignments.empty() ? place_partitions(draw) : take_assignments();
+        if (auto refusal =
+                wanted_.assignments.empty() ? place_partitions(draw) : take_assignments())
+            return refusal;
+        const std::int64_t min_isr = safe_min_isr(std::ssize(replicas_.front()));
+        if (min_isr > 1 && is_min_isr_left_open(layers_))
+            configs_.try_emplace(settings::min_insync_replicas.key, std::to_string(min_isr));
+        return std::nullopt;
     }
 
     void add_records(std::vector<Record>& records) const {
@@ -212,6 +214,21 @@ private:
             "all partitions of a manual assignment must have the same number of replicas"};
     }
 
+    // Adds brokers that are away until there are three, or a topic that is created during a rolling
+    // restart would have two replicas for ever. In ZooKeeper mode, only their replicas show them.
+    void add_absent(std::vector<UsableBroker>& brokers) const {
+        const Image& image = layers_.image;
+        const auto add = [&](NodeId id, const std::optional<std::string>& rack) {
+            if (std::ssize(brokers) < safe_replica_count && !is_cordoned(image, id) &&
+                std::ranges::count(brokers, id, &UsableBroker::id) == 0)
+                brokers.push_back({id, rack, true});
+        };
+        image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) { add(id, broker->rack); });
+        if (config::mode_of(layers_.file) != config::Mode::zookeeper) return;
+        for (const NodeId id : by_broker_.brokers())
+            add(id, std::nullopt);
+    }
+
     std::optional<Refusal> place_partitions(std::uint64_t draw) {
         if (wanted_.replication_factor < -1 || wanted_.replication_factor == 0) {
             return Refusal{WireError::invalid_replication_factor,
@@ -221,12 +238,17 @@ private:
             return Refusal{WireError::invalid_partitions,
                            "the number of partitions must be larger than 0, or -1 for the default"};
         }
-        const std::int64_t factor =
-            wanted_.replication_factor == -1
-                ? config::value_in(layers_.file, settings::default_replication_factor)
-                : wanted_.replication_factor;
+        std::vector<UsableBroker> brokers = usable_brokers(layers_.image);
+        std::int64_t factor = wanted_.replication_factor;
+        const auto& usual = settings::default_replication_factor;
+        if (factor == -1 &&
+            (layers_.file.contains(usual.key) || !config::has_safe_defaults(layers_.file))) {
+            factor = config::value_in(layers_.file, usual);
+        } else if (factor == -1) {
+            add_absent(brokers);
+            factor = safe_replicas_on(std::ssize(brokers));
+        }
         const std::int64_t count = partition_count(layers_, wanted_);
-        const std::vector<UsableBroker> brokers = usable_brokers(layers_.image);
         replicas_ = place(brokers,
                           {.partition_count = static_cast<std::int32_t>(count),
                            .replication_factor = static_cast<std::int32_t>(factor),
@@ -240,6 +262,7 @@ private:
     }
 
     ConfigLayers layers_;
+    const PartitionsByBroker& by_broker_;
     const Wanted& wanted_;
     Uuid id_;
     ConfigValues configs_;
@@ -308,6 +331,7 @@ Response Controller::decide(const CreateTopics& request, const Moment& /*at*/, R
             // Any rule but `id` is a planted mistake; id_of_name() shows the harm.
             const bool by_id = options_.rules.topic_identity == TopicIdentity::id;
             TopicCreation creation(all,
+                                   by_broker_,
                                    topics[at],
                                    by_id ? request.topic_ids[at] : id_of_name(name));
             std::optional<Refusal> refusal = creation.decide(names_, request.draw + at);

@@ -40,6 +40,16 @@ bool is_in_offline_directory(const Image& image, const PartitionState& partition
             image.find_broker(broker)->log_directories.size() > 1);
 }
 
+bool has_lost_disk(const Image& image, const PartitionState& partition, NodeId broker) {
+    return directory_of(partition, broker) != lost_directory &&
+           is_replica_offline(image, partition, broker);
+}
+
+bool has_lost_all_disks(const Image& image, const PartitionState& partition) {
+    return std::ranges::all_of(partition.replicas,
+                               [&](NodeId one) { return has_lost_disk(image, partition, one); });
+}
+
 Uuid default_directory(const Image& image, NodeId broker) {
     if (!has_directory_ids(image)) return migrating_directory;
     const Broker* found = image.find_broker(broker);

@@ -31,6 +31,12 @@ bool is_replica_offline(const Image& image, const PartitionState& partition, Nod
 // directory.
 bool is_in_offline_directory(const Image& image, const PartitionState& partition, NodeId broker);
 
+// True if the broker no longer has the directory of its replica: it has failed, or was replaced.
+bool has_lost_disk(const Image& image, const PartitionState& partition, NodeId broker);
+
+// True if that holds for all replicas.
+bool has_lost_all_disks(const Image& image, const PartitionState& partition);
+
 // The directory of a new replica on this broker: its only directory, or unassigned_directory if it
 // has several; migrating_directory without has_directory_ids().
 Uuid default_directory(const Image& image, NodeId broker);

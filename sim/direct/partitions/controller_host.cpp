@@ -1,5 +1,6 @@
 #include "sim/direct/partitions/controller_host.hpp"
 
+#include "core/config/settings/node.hpp"
 #include "core/metadata/controller/invariants.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/replication/partition/fetch_proof.hpp"
@@ -14,7 +15,7 @@ const std::string topic_name = "t";
 metadata::ControllerOptions controller_options(const WorldOptions& options) {
     return {.node = NodeId(100),
             .cluster_id = "cluster",
-            .file = {},
+            .file = {{settings::glasslog_defaults.key, "kafka"}},
             .notices_disconnects = true,
             .rules = options.rules.controller};
 }

@@ -3,7 +3,9 @@
 #include "core/base/check.hpp"
 #include "core/base/text/nearest_word.hpp"
 #include "core/config/advice.hpp"
+#include "core/config/settings/node.hpp"
 #include "core/metadata/configs/configs.hpp"
+#include "core/metadata/configs/redundancy.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
@@ -266,6 +268,14 @@ Expected<Step, InputError> take_broker_settings(TokenReader& line, std::string b
     return Step(std::move(step));
 }
 
+// A topic line without `replicas` has one, unless the scenario says glasslog.defaults=safe.
+std::int32_t usual_replica_count(const Scenario& above) {
+    const Settings::value_type safe{settings::glasslog_defaults.key, "safe"};
+    if (std::ranges::count(above.broker_configs, safe) == 0) return 1;
+    return static_cast<std::int32_t>(
+        metadata::safe_replicas_on(std::ssize(above.brokers) - std::ssize(above.late_brokers)));
+}
+
 }  // namespace
 
 Expected<std::string, InputError> take_word_or_text(TokenReader& line) {
@@ -333,6 +343,7 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
                                                    const Scenario& above) {
     TopicSpec topic;
     topic.name = std::move(name);
+    topic.replicas = usual_replica_count(above);
     while (!line.is_at_end()) {
         if (line.skip("partitions")) {
             topic.partitions = static_cast<std::int32_t>(TRY(line.take_count(1, partitions_max)));

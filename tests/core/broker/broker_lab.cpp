@@ -42,6 +42,7 @@ BrokerLab::BrokerLab(std::int32_t reactors,
     const NodeId client = add_node("client", 1, clients_);
     properties["listeners"] = sasl ? "SASL_PLAINTEXT://broker:9092" : "PLAINTEXT://broker:9092";
     properties["log.dirs"] = "data";
+    properties.try_emplace("glasslog.defaults", "kafka");
     properties["glasslog.reactors"] = std::to_string(reactors);
     auto config = config_from(std::move(properties), "lab");
     CHECK(config.has_value());

@@ -27,7 +27,7 @@ public:
     static ControllerOptions options(const Rules& rules) {
         return {.node = NodeId(100),
                 .cluster_id = "cluster",
-                .file = {},
+                .file = {{"glasslog.defaults", "kafka"}},
                 .notices_disconnects = true,
                 .rules = rules};
     }

@@ -22,7 +22,9 @@ public:
     }
 
     static ControllerOptions options() {
-        return {.node = NodeId(1), .cluster_id = "cluster", .file = {}};
+        return {.node = NodeId(1),
+                .cluster_id = "cluster",
+                .file = {{"glasslog.defaults", "kafka"}}};
     }
 
     BrokerEpoch register_broker(NodeId id, std::uint64_t incarnation = 1) {

@@ -181,7 +181,9 @@ std::optional<Operation> operation_at(const Image& image, std::span<const Record
 }
 
 TEST(KafkaDecisionsTest, DecidesWhatKafkaDecided) {
-    const ControllerOptions options{.node = NodeId(1), .cluster_id = "", .file = {}};
+    const ControllerOptions options{.node = NodeId(1),
+                                    .cluster_id = "",
+                                    .file = {{"glasslog.defaults", "kafka"}}};
     Controller controller(options, {});
     std::map<std::string, int> seen;
     for (const ReplayedBatch& batch : kafka_log()) {

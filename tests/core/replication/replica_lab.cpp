@@ -38,7 +38,10 @@ Payload make_batch(const Batch& batch) {
 ReplicaLab::ReplicaLab(std::uint64_t seed, std::int32_t reactors)
     : lab_(sim::CrashTestNode::Options{.seed = seed, .disk = {}, .reactors = reactors}),
       reactor_count_(reactors),
-      controller_({.node = NodeId(1), .cluster_id = "cluster", .file = {}}, {}) {
+      controller_(
+          {.node = NodeId(1), .cluster_id = "cluster", .file = {{"glasslog.defaults", "kafka"}}},
+          {}) {
+    options.file = {{"glasslog.defaults", "kafka"}};
     options.on_step = expect_rules_hold;
     decide(metadata::test::registration_of(NodeId(1), 1, {Uuid{3, 3}}));
     const BrokerEpoch epoch = controller_.state().find_broker(NodeId(1))->epoch;

@@ -30,7 +30,7 @@ TRANSLATIONS = [
     ("KAFKA_ZOOKEEPER_CONNECT=",
      "process.roles=broker,controller node.id=1 advertised.listeners=PLAINTEXT://localhost:9092 "
      "listeners=PLAINTEXT://:9092,CONTROLLER://localhost:9093 controller.quorum.voters=1@localhost:9093 "
-     "offsets.topic.replication.factor=1 log.dirs=/var/lib/kafka/data"),
+     "log.dirs=/var/lib/kafka/data"),
     ("KAFKA_ADVERTISED_LISTENERS=A://kafka:9093,PLAINTEXT://localhost:9092",
      "listeners=A://:9093,PLAINTEXT://:9092,CONTROLLER://localhost:29093 inter.broker.listener.name=PLAINTEXT"),
     ("KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_ADVERTISED_HOST_NAME=localhost KAFKA_ADVERTISED_PORT=1 KAFKA_PORT=tcp://x",
@@ -53,7 +53,7 @@ TRANSLATIONS = [
     ("ZOO_SERVICE_HOST=x ZOO_PORT=tcp://x:1 ZOO_PORT_1_TCP_ADDR=x ZOOKEEPER_CLIENT_PORT=tcp://x:1", "node.id=1"),
     ("KAFKA_LISTENERS=SSL://:1 KAFKA_TLS_CLIENT_AUTH=required", "ssl.client.auth=required"),
     ("KAFKA_CONTROLLER_QUORUM_VOTERS=1@0.0.0.0:9093",
-     "controller.quorum.voters=1@localhost:9093 share.coordinator.state.topic.replication.factor=1"),
+     "controller.quorum.voters=1@localhost:9093"),
     ("KAFKA_CFG_NODE_ID=1 KAFKA_LOG_DIR=/opt/bitnami/kafka/logs", "log.dirs=/var/lib/kafka/data"),
 ]
 
@@ -67,8 +67,10 @@ def test_variables_become_settings(translate, variables, expected):
     assert {key: settings.get(key) for key in wanted} == wanted
 
 
-def test_a_cluster_keeps_its_replicas(translate):
-    settings, _ = translate("KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=1")
+@pytest.mark.parametrize("variables", ["KAFKA_ZOOKEEPER_CONNECT=zk:2181 KAFKA_BROKER_ID=1",
+                                       "KAFKA_ZOOKEEPER_CONNECT=zk:2181", "KAFKA_CFG_NODE_ID=1"])
+def test_a_cluster_keeps_its_replicas(translate, variables):
+    settings, _ = translate(variables)
 
     assert not [key for key in settings if key.endswith("replication.factor")]
 

@@ -18,7 +18,7 @@ Shares::Shares(Reactor& reactor)
           reactor.runtime(), reactor.config().node_id, reactor.replicas(), reactor.config().groups),
       channel_(reactor.runtime(),
                reactor.config().replication_listener,
-               [&reactor] { prepare_share_state_topic(reactor); }),
+               [&reactor] { prepare_internal_topic(reactor, share_state_topic); }),
       letters_(reactor.runtime(),
                reactor.replicas(),
                {reactor.config().node_id,

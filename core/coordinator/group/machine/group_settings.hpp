@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/time.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/image/image.hpp"
 
@@ -19,6 +20,12 @@ public:
     template <typename T>
     config::Value<T> get(const settings::GroupSetting<T>& setting) const {
         return config::value_in(values_, setting);
+    }
+
+    // Returns whether a share group gets only committed records; `usual` unless it has a setting.
+    bool reads_committed(bool usual) const {
+        const auto& level = settings::share_isolation_level;
+        return values_.contains(level.key) ? get(level) == "read_committed" : usual;
     }
 
     // The following return the group's override of a broker setting, or else `usual`.

@@ -46,9 +46,6 @@ struct ConsumerOptions {
 struct ShareStateOptions {
     std::int64_t partition_count =
         settings::share_coordinator_state_topic_num_partitions.default_value;
-    std::int64_t replication_factor =
-        settings::share_coordinator_state_topic_replication_factor.default_value;
-    std::int64_t min_isr = settings::share_coordinator_state_topic_min_isr.default_value;
     std::int64_t segment_bytes =
         settings::share_coordinator_state_topic_segment_bytes.default_value;
     std::int64_t updates_per_snapshot =
@@ -67,6 +64,7 @@ struct ShareOptions {
     std::int64_t lock_count_max = settings::group_share_partition_max_record_locks.default_value;
     std::int64_t member_count_max = settings::group_share_max_size.default_value;
     std::int64_t session_count_max = settings::group_share_max_share_sessions.default_value;
+    bool reads_committed = false;  // for a group without share.isolation.level
     ShareStateOptions state;
 };
 
@@ -87,7 +85,6 @@ struct StreamsOptions {
 // Committed offsets, and the topic that stores them.
 struct OffsetOptions {
     std::int64_t partition_count = settings::offsets_topic_num_partitions.default_value;
-    std::int64_t replication_factor = settings::offsets_topic_replication_factor.default_value;
     std::int64_t segment_bytes = settings::offsets_topic_segment_bytes.default_value;
     std::int64_t metadata_bytes_max = settings::offset_metadata_max_bytes.default_value;
     Duration commit_timeout = settings::offsets_commit_timeout.default_value;

@@ -47,7 +47,7 @@ ShareSettings ShareSettings::of(const metadata::Image& image,
                                 const Options& options) {
     const GroupSettings own(image, group);
     const ShareOptions& usual = options.share;
-    const bool is_committed = own.get(settings::share_isolation_level) == "read_committed";
+    const bool is_committed = own.reads_committed(usual.reads_committed);
     return {{own.time(settings::group_share_record_lock_duration, usual.lock_duration),
              own.number(settings::group_share_delivery_count_limit, usual.delivery_count_max),
              own.number(settings::group_share_partition_max_record_locks, usual.lock_count_max),

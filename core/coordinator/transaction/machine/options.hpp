@@ -41,9 +41,6 @@ using StepObserver = std::function<void(const State&)>;
 // The settings with which __transaction_state is created.
 struct TopicOptions {
     std::int64_t partition_count = settings::transaction_state_log_num_partitions.default_value;
-    std::int64_t replication_factor =
-        settings::transaction_state_log_replication_factor.default_value;
-    std::int64_t min_isr = settings::transaction_state_log_min_isr.default_value;
     std::int64_t segment_bytes = settings::transaction_state_log_segment_bytes.default_value;
 };
 

@@ -1,5 +1,7 @@
 #include "cli/node/doctor/checks.hpp"
 
+#include "cli/node/doctor/safety.hpp"
+
 #include <gtest/gtest.h>
 
 namespace glasslog::cli {
@@ -31,7 +33,11 @@ TEST_F(DoctorTest, SaysWhatAPowerLossCanTake) {
     diagnose_durability(configured({{"glasslog.durable.acks", "true"}}), found_);
     diagnose_durability(configured({{"log.flush.interval.messages", "1"}}), found_);
     diagnose_durability(configured({}), found_);
+    diagnose_durability(configured({{"glasslog.defaults", "kafka"}}), found_);
     expect_one(Severity::warning, "the last 30 seconds");
+
+    diagnose_durability(configured({{"log.flush.interval.ms", "1000"}}), found_);
+    expect_one(Severity::warning, "weaker than the default: log.flush.interval.ms=1000");
 
     diagnose_durability(configured({{"log.flush.interval.messages", "100"}}), found_);
     expect_one(Severity::warning, "up to 99 records");

@@ -58,6 +58,7 @@ ClusterLab::ClusterLab(int broker_count, zookeeper::kafka::Rules rules, Properti
     settings.insert({{"zookeeper.connect", "zoo:2181/apps/kafka"},
                      {"zookeeper.session.timeout.ms", "2000"},
                      {"auto.leader.rebalance.enable", "false"},
+                     {"glasslog.defaults", "kafka"},
                      {"log.dirs", "data"}});
     for (int id = 1; id <= broker_count; ++id) {
         world.add_node({.name = fmt::format("b{}", id), .reactors = 1 + id % 2},

@@ -49,6 +49,21 @@ TEST_F(ConfigsTest, ABrokerUsesOnlyItsOwnValues) {
     EXPECT_EQ(entry(describe_broker(layers()), "log.retention.ms").value, std::nullopt);
 }
 
+TEST_F(ConfigsTest, AcknowledgementsAreDurableUnlessSomebodyWroteOtherwise) {
+    const auto is_durable = [&](const StaticConfigs& written, std::string_view topic) {
+        return topic_settings({image, written, NodeId(1)}, topic).flush_messages == 1;
+    };
+    set(ConfigResourceType::topic, "clicks", {{"flush.ms", "1000"}});
+
+    EXPECT_TRUE(is_durable({}, "orders"));
+    EXPECT_TRUE(is_durable({}, offsets_topic));
+    EXPECT_FALSE(is_durable({}, "clicks"));
+    EXPECT_FALSE(is_durable({{"log.flush.interval.messages", "100"}}, "orders"));
+    EXPECT_FALSE(is_durable({{"glasslog.durable.acks", "false"}}, "orders"));
+    EXPECT_FALSE(is_durable({{"glasslog.defaults", "kafka"}}, "orders"));
+    EXPECT_TRUE(is_durable({{"glasslog.durable.acks", "true"}}, "clicks"));
+}
+
 TEST_F(ConfigsTest, TheHighestPrecedenceIsEffective) {
     EXPECT_EQ(topic_key("flush.ms").value, "9223372036854775807");
     EXPECT_EQ(topic_key("flush.ms").source, ConfigSource::default_value);

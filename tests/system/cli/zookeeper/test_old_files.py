@@ -9,6 +9,7 @@ import time
 import pytest
 
 from harness.ports import free_port
+from harness.waiting import eventually
 from harness.zookeeper.zookeeper_server import JAAS, Server, zk_at
 
 pytestmark = pytest.mark.timeout(300)
@@ -74,17 +75,14 @@ def test_the_first_server_reads_the_options_for_java_and_logs_what_it_waits_for(
     assert any(f"waiting for a majority of the servers 127.0.0.1:{first}, " in line for line in log)
 
 
-def test_a_single_broker_serves_groups_and_names_the_fix(cluster, spawn, new_broker):
+def test_a_single_broker_serves_groups_and_later_ones_get_replicas(cluster, spawn, new_broker):
     server = cluster(kind=Server)
     broker = start(new_broker(server, "a", "broker.id=0"))
     consumer = consume_in_a_group(spawn, broker)
-    warning = broker.logged(".*WARN  coordinator.*\n")[0]
-    assert "replication factor 1 instead of 3" in warning
     assert consumer.stdout.readline() == "hello\n"
     start(new_broker(server, "b", "broker.id=1"))
     start(new_broker(server, "c", "broker.id=2"))
-    broker.run(*re.search("glasslog (reassign .*?);", warning)[1].split(), "--wait", *PATIENT)
-    assert sorted(offsets_replicas(server.zk)) == [0, 1, 2]
+    eventually(lambda: sorted(offsets_replicas(server.zk)) == [0, 1, 2], "the topic does not grow")
 
 
 @pytest.mark.quick
