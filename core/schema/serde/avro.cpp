@@ -467,7 +467,9 @@ public:
     }
 
     Result<std::string> encode(std::string_view text, const std::string&) override {
-        const Json json = TRY(parse_json(text));
+        Json json = TRY(parse_json(text));
+        if (const std::string exact = with_exact_integers(text); exact != text)
+            json = TRY(parse_json(exact));
         const Arena arena(text.size());
         avro_value_t value = TRY(make_value());
         TRY(filler_.fill(value, json, {}));

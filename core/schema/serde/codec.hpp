@@ -54,6 +54,14 @@ Result<std::unique_ptr<Codec>> make_codec(const Schema& schema);
 // Rejects JSON that is nested deeper than depth_max, so that callers can use recursion.
 Result<Json> parse_json(std::string_view text);
 
+// Parsers read a number with a point or an exponent as a double, which has 53 bits. Both functions
+// take valid JSON. This one writes whole numbers that need more, and fit into 64, as integers.
+std::string with_exact_integers(std::string_view json);
+
+// Writes 0.5 for each number that is no integer of 64 bits, but whose double is whole, such as
+// 1.00000000000000000001. A field that accepts only integers then refuses it.
+std::string with_plain_fractions(std::string_view json);
+
 // Rejects invalid UTF-8, because replacing it would lose bytes.
 Result<std::string> string_json(std::string_view text);
 

@@ -189,9 +189,18 @@ public:
         const pb::Descriptor* const type = TRY(find_type(name));
         TRY(parse_json(json));  // the library also accepts single quotes and trailing commas
         const auto message = make_message(*type);
-        const auto status = pb::util::JsonStringToMessage(std::string(json), message.get());
+        const auto status = pb::util::JsonStringToMessage(with_exact_integers(json), message.get());
         if (!status.ok())
             return invalid("not a message {}: {}", type->full_name(), status.message().ToString());
+        // The library takes each whole double for an integer, whatever digits it has lost.
+        const std::string probe = with_plain_fractions(json);
+        if (probe != json &&
+            !pb::util::JsonStringToMessage(with_exact_integers(probe), make_message(*type).get())
+                 .ok()) {
+            return invalid(
+                "not a message {}: a number for an integer has a fraction, or is too large",
+                type->full_name());
+        }
         return indexes_of(*type) + message->SerializeAsString();
     }
 

@@ -201,6 +201,7 @@ TEST(AvroCodecTest, RoundsANumberOnlyIfNoBranchCanHoldIt) {
 
     EXPECT_EQ(stored(R"(["double","long"])", "9007199254740993"), R"({"long":9007199254740993})");
     EXPECT_EQ(stored(R"(["float","double"])", "0.1234567890123"), R"({"double":0.1234567890123})");
+    EXPECT_EQ(stored(R"(["double","long"])", "9007199254740993.0"), R"({"long":9007199254740993})");
     EXPECT_EQ(stored(R"(["float","double"])", "0.5"), R"({"float":0.5})");
     EXPECT_EQ(stored(R"(["float","double"])", "9007199254740993"),
               R"({"double":9007199254740992})");
@@ -311,6 +312,40 @@ TEST(ProtobufCodecTest, NamesWhatDoesNotFit) {
     EXPECT_THAT(decoded({"PROTOBUF", "message {", {}}, ""), StartsWith("error: line 1, column 9"));
 }
 
+TEST(ProtobufCodecTest, StoresAnIntegerExactlyOrRefusesIt) {
+    const Schema schema = proto3(R"(import 'google/protobuf/wrappers.proto';
+        message M { optional int64 i = 1; optional uint64 u = 2; optional sint32 s = 3;
+        optional double d = 4; optional string t = 5; google.protobuf.Int64Value w = 6; N n = 7; }
+        message N { repeated fixed64 r = 1; map<string, int64> m = 2; })");
+    const std::vector<std::pair<std::string, std::string>> exact{
+        {R"({"i":9007199254740993.0})", R"({"i":"9007199254740993"})"},
+        {R"({"i":-9.007199254740993E+15})", R"({"i":"-9007199254740993"})"},
+        {R"({"i":92233720368547758070e-1})", R"({"i":"9223372036854775807"})"},
+        {R"({"u":0.18446744073709551615e20})", R"({"u":"18446744073709551615"})"},
+        {R"({"s":1.20e1})", R"({"s":12})"},
+        {R"({"w":9007199254740993.0})", R"({"w":"9007199254740993"})"},
+        {R"({"n":{"r":[9007199254740993.0],"m":{"1e20":9007199254740993e0}}})",
+         R"({"n":{"r":["9007199254740993"],"m":{"1e20":"9007199254740993"}}})"},
+        {R"({"t":"\"9007199254740993.0"})", R"({"t":"\"9007199254740993.0"})"},
+        {R"({"d":1e300})", R"({"d":1e+300})"},
+        {R"({"d":1.2345678901234567e18})", R"({"d":1.2345678901234568e+18})"},
+        {R"({"d":1.00000000000000000001})", R"({"d":1})"}};
+
+    for (const auto& [json, stored] : exact)
+        EXPECT_EQ(decoded(schema, encoded(schema, json)), stored) << json;
+    for (const char* json : {R"({"i":9007199254740992.5})",
+                             R"({"i":-9223372036854775809})",
+                             R"({"i":9223372036854775808.0})",
+                             R"({"i":"9007199254740993.0"})",
+                             R"({"i":"9007199254740993e0"})",
+                             R"({"u":18446744073709551616})",
+                             R"({"s":1.00000000000000000001})",
+                             R"({"s":1e-999})",
+                             R"({"w":9007199254740992.5})",
+                             R"({"n":{"r":[1,9007199254740992.5]}})"})
+        EXPECT_THAT(encoded(schema, json), StartsWith("error: ")) << json;
+}
+
 TEST(JsonCodecTest, ValidatesWhatItEncodes) {
     const Schema order = order_in("JSON", ".json");
 
@@ -323,6 +358,7 @@ TEST(JsonCodecTest, KeepsTheDigitsOfNumbersAndLimitsTheDepth) {
 
     EXPECT_EQ(decoded(any, "[\n123456789012345678901234567890]"),
               "[123456789012345678901234567890]");
+    EXPECT_EQ(encoded(any, "[9007199254740993.0]"), "[9007199254740993.0]");
     EXPECT_EQ(decoded(any, std::string(101, '[') + std::string(101, ']')),
               "error: nested more than 100 deep");
 }
