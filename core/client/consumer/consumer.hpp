@@ -10,6 +10,7 @@
 #include "core/runtime/runtime.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -32,6 +33,11 @@ struct ConsumerConfig {
     std::int32_t fetch_bytes_max = 50 * 1024 * 1024;
     std::int32_t partition_fetch_bytes_max = 1024 * 1024;
     std::size_t batch_bytes_max = 256 * 1024 * 1024;  // for one batch, decompressed
+
+    // Sends leader epochs, so that a leader can tell that its log lacks records which the consumer
+    // has read. The position then goes back to where the logs differ, or poll() fails with
+    // OutOfRange::fail. It needs Fetch version 12. Sources: KIP-320, KIP-595.
+    bool detects_truncation = false;
 };
 
 struct Earliest {};
@@ -51,11 +57,20 @@ struct Assignment {
     LeaderEpoch leader_epoch = no_leader_epoch;
 };
 
+// The records from `first` to before `end` were read, and the leader has others or none there.
+struct Truncation {
+    Offset first;
+    Offset end;
+
+    friend bool operator==(const Truncation&, const Truncation&) = default;
+};
+
 struct ConsumerCounters {
     std::uint64_t record_count = 0;
     std::uint64_t fetch_count = 0;
     std::uint64_t received_bytes = 0;  // the size of the fetched batches
     std::uint64_t reset_count = 0;     // positions moved because they were out of range
+    std::map<TopicPartition, Truncation> last_truncations;
 };
 
 class Consumer {

@@ -83,6 +83,11 @@ LeaderEpoch FetchedBatches::last_epoch() const {
     return epoch;
 }
 
+std::optional<protocol::BatchView> FetchedBatches::peek() const {
+    const auto batch = protocol::BatchView::read(bytes_.view().subspan(at_));
+    return batch ? std::optional(*batch) : std::nullopt;
+}
+
 Expected<bool, ClientError> FetchedBatches::decode_next(const TopicPartition& partition,
                                                         std::size_t bytes_max,
                                                         Offset& position,

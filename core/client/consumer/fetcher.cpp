@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t chunks_max = 2;
 
 constexpr std::size_t bookmarks_max = 8;  // per partition
+constexpr std::size_t epochs_max = 64;    // per partition
 
 // Stands for the epoch of an offset that any leader may have committed. Every leader seems older.
 constexpr LeaderEpoch unknown_epoch{INT32_MAX};
@@ -48,6 +49,7 @@ void Consumer::Fetcher::add(const Assignment& assignment, const Uuid& topic_id) 
     start_at(added, assignment.start);
     if (assignment.leader_epoch != no_leader_epoch)
         added.consumed_epoch = added.fetched_epoch = assignment.leader_epoch;
+    claim(added, assignment.leader_epoch);
     added.topic_id = topic_id;
     added.is_read_by_id = !topic_id.is_zero();
     // The view may be older than the offset, and must not reset it before it has been refreshed.
@@ -178,6 +180,8 @@ void Consumer::Fetcher::follow_topic(const TopicPartition& partition, Position& 
     position.topic_id = id;
     position.consumed = position.decoded = position.fetched = known->offset;
     position.consumed_epoch = position.fetched_epoch = known->leader_epoch;
+    position.epochs.clear();
+    claim(position, known->leader_epoch);
 }
 
 void Consumer::Fetcher::pump() {
@@ -346,8 +350,10 @@ void Consumer::Fetcher::fetch(NodeId leader, const std::vector<Positions::iterat
         wanted.partition = partition.partition;
         wanted.fetch_offset = position.fetched;
         wanted.partition_max_bytes = config_.partition_fetch_bytes_max;
-        request.topics.back().partitions.push_back(wanted);
         const LeaderEpoch epoch = cluster_.view().find_partition(partition)->leader_epoch;
+        if (config_.detects_truncation) wanted.current_leader_epoch = epoch;
+        wanted.last_fetched_epoch = position.claimed_epoch;
+        request.topics.back().partitions.push_back(wanted);
         asked.push_back({partition, position.generation, leader, epoch});
         entry->second.is_asked = true;
         entry->second.topic_id = id;
@@ -440,6 +446,10 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
         error_ = error;
         return;
     }
+    if (answer.diverging_epoch.end_offset != no_offset)
+        return rewind(asked.partition, *position, answer.diverging_epoch);
+    // A position that was sought has no epoch, and this leader has just accepted it.
+    if (position->claimed_epoch == no_leader_epoch) claim(*position, asked.leader_epoch);
     position->high_watermark = answer.high_watermark;
     position->last_stable_offset = answer.last_stable_offset;
     const bool is_empty = !answer.records.has_value() || answer.records->empty();
@@ -466,7 +476,54 @@ void Consumer::Fetcher::take(const Asked& asked, const protocol::FetchResponse::
     position->fetched = *next;
     position->fetched_epoch = chunk.last_epoch();
     position->fetched_from = asked.leader;
+    claim(*position, position->fetched_epoch);
     position->chunks.push_back(std::move(chunk));
+}
+
+void Consumer::Fetcher::claim(Position& position, LeaderEpoch epoch) const {
+    if (!config_.detects_truncation) return;
+    position.claimed_epoch = epoch;
+    // A commit of the position then lets the next member of a group detect a truncation, too.
+    if (position.consumed == position.fetched) position.consumed_epoch = epoch;
+}
+
+// Call this before a batch is decoded.
+void Consumer::Fetcher::note_epoch(Position& position) const {
+    if (!config_.detects_truncation) return;
+    std::deque<EpochStart>& epochs = position.epochs;
+    const auto batch = position.chunks.front().peek();
+    if (!batch || (!epochs.empty() && epochs.back().epoch == batch->leader_epoch())) return;
+    if (epochs.size() == epochs_max) epochs.pop_front();
+    epochs.push_back({batch->leader_epoch(), position.decoded});
+}
+
+// `shared` is the leader's last epoch up to ours, with its end. Suppose that we have read epoch 1
+// up to 30 and epoch 2 up to 100, and that the leader has epoch 1 up to 50, and then epoch 3. Its
+// records from 30 on are new to us, although it names 50 (KIP-279).
+void Consumer::Fetcher::rewind(const TopicPartition& partition,
+                               Position& position,
+                               const protocol::FetchResponse::EpochEndOffset& shared) {
+    // Return the fetched records first; the next fetch gets the same answer.
+    if (!position.chunks.empty() || !position.records.empty()) return again_later(position);
+    Truncation lost{std::min(shared.end_offset, position.fetched), position.fetched};
+    std::deque<EpochStart> kept = position.epochs;
+    for (; !kept.empty() && (kept.back().epoch > shared.epoch || kept.back().start >= lost.first);
+         kept.pop_back())
+        lost.first = std::min(lost.first, kept.back().start);
+    if (lost.first < lost.end && config_.out_of_range == OutOfRange::fail) {
+        error_ = ClientError{.cause = Cause::out_of_range,
+                             .code = protocol::WireError::offset_out_of_range,
+                             .detail = fmt::format("{} at offset {}; the log was truncated to {}",
+                                                   partition.text(),
+                                                   lost.end,
+                                                   lost.first)};
+        return again_later(position);
+    }
+    if (lost.first < lost.end) counters_.last_truncations[partition] = lost;
+    position.consumed = position.decoded = position.fetched = lost.first;
+    position.fetched_epoch = kept.empty() ? shared.epoch : kept.back().epoch;
+    position.epochs = std::move(kept);
+    claim(position, position.fetched_epoch);
 }
 
 // A leader whose epoch is below that of our position may be deposed, and lack the latest
@@ -481,7 +538,10 @@ void Consumer::Fetcher::confirm_leader(const Asked& asked, Position& position) {
         if (found == nullptr) return;
         found->is_confirming = false;
         // Records that have arrived meanwhile may be from a later leader.
-        if (is_confirmed && found->fetched_epoch == doubted) found->fetched_epoch = no_leader_epoch;
+        if (!is_confirmed || found->fetched_epoch != doubted) return;
+        found->fetched_epoch = no_leader_epoch;
+        // No leader has had this epoch, so it says nothing about the offset.
+        if (found->claimed_epoch > asked.leader_epoch) claim(*found, no_leader_epoch);
     };
     cluster_.confirm({asked.partition, asked.leader, asked.leader_epoch},
                      gate_.wrap(std::move(done)));
@@ -512,7 +572,8 @@ void Consumer::Fetcher::out_of_range(const TopicPartition& partition, Position& 
     ++counters_.reset_count;
     position.topic_id = {};
     position.is_read_by_id = false;
-    position.consumed_epoch = position.fetched_epoch = no_leader_epoch;
+    position.consumed_epoch = position.fetched_epoch = position.claimed_epoch = no_leader_epoch;
+    position.epochs.clear();
     if (config_.out_of_range == OutOfRange::latest) {
         position.looking_for = Latest{};
     } else {
@@ -594,6 +655,7 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
         }
         position.consumed = std::max(position.consumed, position.decoded);
         if (position.chunks.empty()) break;
+        note_epoch(position);
         const auto decoded = position.chunks.front().decode_next(partition,
                                                                  config_.batch_bytes_max,
                                                                  position.decoded,
@@ -604,7 +666,11 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
             position.records.clear();
             position.chunks.clear();
             position.fetched = position.decoded = position.consumed;
+            std::erase_if(position.epochs,
+                          [&](const EpochStart& one) { return one.start >= position.consumed; });
+            if (!position.epochs.empty()) position.consumed_epoch = position.epochs.back().epoch;
             position.fetched_epoch = position.consumed_epoch;
+            claim(position, position.consumed_epoch);
             position.generation = ++last_generation_;
             position.is_asked = position.is_confirming = false;
             again_later(position);
@@ -622,6 +688,8 @@ void Consumer::Fetcher::drain(const TopicPartition& partition,
     // Markers after the last record can be from a later leader.
     if (position.consumed == position.fetched && position.fetched_epoch != unknown_epoch)
         position.consumed_epoch = std::max(position.consumed_epoch, position.fetched_epoch);
+    // With an earlier epoch, a commit would look like a truncation.
+    if (!position.epochs.empty()) position.consumed_epoch = position.epochs.back().epoch;
     counters_.record_count += taken;
     trace::emit(runtime_.trace,
                 trace::kinds::RecordConsumed{.topic = partition.topic,

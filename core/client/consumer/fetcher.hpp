@@ -32,6 +32,9 @@ public:
     // The leader epoch of the last complete batch.
     LeaderEpoch last_epoch() const;
 
+    // The batch that decode_next() takes next, before its checksum is verified.
+    std::optional<protocol::BatchView> peek() const;
+
     // Decodes the next batch: appends its records from `position` on, and advances `position`.
     // Returns false at the end. Control batches have no records for the application.
     Expected<bool, ClientError> decode_next(const TopicPartition& partition,
@@ -93,6 +96,12 @@ private:
         LeaderEpoch leader_epoch;
     };
 
+    // The consumer has decoded batches of this epoch from `start` on.
+    struct EpochStart {
+        LeaderEpoch epoch;
+        Offset start;
+    };
+
     // An assigned partition. consumed <= decoded <= fetched; each is the offset of a next record.
     struct Position {
         std::optional<StartAt> looking_for;  // until ListOffsets returns
@@ -119,6 +128,11 @@ private:
         std::deque<FetchedBatches> chunks;
         Instant not_before;
         std::optional<NodeId> asked_leader;  // where the last request went
+
+        // Only with ConsumerConfig::detects_truncation. The leader compares `claimed_epoch` with
+        // its log. Unlike `fetched_epoch`, it stays while that leader is in doubt.
+        LeaderEpoch claimed_epoch = no_leader_epoch;
+        std::deque<EpochStart> epochs;
     };
 
     struct Asked {
@@ -151,6 +165,11 @@ private:
     void take_topic(const protocol::FetchResponse::Topic& topic,
                     std::map<TopicPartition, Asked>& open);
     void take(const Asked& asked, const protocol::FetchResponse::Partition& answer);
+    void rewind(const TopicPartition& partition,
+                Position& position,
+                const protocol::FetchResponse::EpochEndOffset& shared);
+    void claim(Position& position, LeaderEpoch epoch) const;
+    void note_epoch(Position& position) const;
     void confirm_leader(const Asked& asked, Position& position);
     void confirm_deletion(const Asked& asked);
     void list_offset(const Asked& asked,
