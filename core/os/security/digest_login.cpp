@@ -47,7 +47,7 @@ private:
     std::string user_;
     std::unique_ptr<Gsasl, void (*)(Gsasl*)> library_{nullptr, gsasl_done};
     std::unique_ptr<Gsasl_session, void (*)(Gsasl_session*)> session_{nullptr, gsasl_finish};
-    int outcome_ = GSASL_OK;  // of the preparation
+    int outcome_ = GSASL_OK;  // An error of the constructor is kept for the first step.
 };
 
 }  // namespace
