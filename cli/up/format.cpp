@@ -3,6 +3,7 @@
 #include "core/base/check.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/process.hpp"
 
@@ -38,6 +39,7 @@ Expected<void, IoError> format_node(const ClusterPlan& plan,
                                     const NodePlan& node,
                                     const Identities& identities,
                                     Membership membership) {
+    const auto lock = TRY(os::lock_directory(node.data));
     if (node.zookeeper)
         return os::replace_file(identity_path(node), as_bytes(fmt::format("{}\n", node.id)));
     if (plan.has_zookeeper()) return {};  // the broker writes meta.properties when it starts

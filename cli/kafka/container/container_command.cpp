@@ -12,10 +12,12 @@
 #include "core/config/modes.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/access/scram.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/os_random.hpp"
 #include "core/os/process.hpp"
 #include "core/os/settings/java_options.hpp"
 #include "core/storage/checkpoints.hpp"
+#include "core/zookeeper/keys.hpp"
 
 #include <fmt/format.h>
 
@@ -83,6 +85,15 @@ Expected<void, InputError> check_settings(const Plan& plan) {
     return Unexpected{whole.error()};
 }
 
+// Another container may have the same volume. Prints the error if so.
+bool is_any_locked(const std::vector<std::string>& directories) {
+    return std::ranges::any_of(directories, [](const std::string& directory) {
+        const auto unlocked = os::check_unlocked(directory);
+        if (!unlocked) fmt::print(stderr, "glasslog container: {}\n", unlocked.error().text());
+        return !unlocked;
+    });
+}
+
 // Runs the commands of a plan.
 class Launch {
 public:
@@ -90,6 +101,8 @@ public:
         : plan_(std::move(plan)), folder_(std::move(folder)), run_(run) {}
 
     ExitCode zookeeper() {
+        const std::string directory = plan_.settings[zookeeper::keys::data_dir.key];
+        if (is_any_locked({directory, directory + "/glasslog"})) return ExitCode::failed;
         if (const auto written = write_files("zoo.cfg"); !written)
             return complain("container", written.error().text());
         return run_({"zookeeper", file_});
@@ -98,6 +111,9 @@ public:
     ExitCode node() {
         if (const auto valid = check_settings(plan_); !valid)
             return complain("container", valid.error());
+        if (const auto storage = storage_config_from(plan_.settings, "the settings");
+            storage && is_any_locked(storage->directories()))
+            return ExitCode::failed;
         if (const auto written = write_files("server.properties"); !written)
             return complain("container", written.error().text());
         const bool has_zookeeper = config::mode_of(plan_.settings) == config::Mode::zookeeper;
@@ -295,7 +311,7 @@ void add_container_command(CLI::App& app, Action& action, RunCommand run) {
         "It reads the variables of the images of Apache, Confluent, Bitnami and wurstmeister,\n"
         "and formats an empty data directory. See docs/how-to/replace-the-image.md.\n"
         "Examples:\n"
-        "  KAFKA_LOG_DIRS=/tmp/glasslog KAFKA_NUM_PARTITIONS=3 glasslog container\n"
+        "  KAFKA_LOG_DIRS=data KAFKA_NUM_PARTITIONS=3 glasslog container\n"
         "  KAFKA_CFG_ZOOKEEPER_CONNECT=localhost:2181 glasslog container --print");
     command->callback([flags, run, &action] {
         action = [flags, run] { return container::run_container(*flags, run); };

@@ -8,6 +8,7 @@
 #include "core/config/settings/node.hpp"
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/os/disk/directory_work.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/network/listening_sockets.hpp"
 #include "core/os/process.hpp"
 #include "core/raft/quorum_state.hpp"
@@ -232,6 +233,9 @@ Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& c
 }
 
 Expected<void, IoError> check_lock(const broker::Config& config) {
+    for (const std::string& further : config.further_log_directories)
+        TRY(os::check_unlocked(further));
+    // The node cannot do without the first directory, so any error of its lock counts.
     const std::string path = config.log_directory + "/.lock";
     if (!os::path_exists(path)) return {};
     const auto lock = os::lock_file(path);

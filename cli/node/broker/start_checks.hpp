@@ -26,7 +26,7 @@ Expected<void, InputError> check_foreign_files(const std::string& directory);
 // cluster that the configuration does not name.
 Expected<NodeDirectory, InputError> check_node_directory(const broker::Config& config);
 
-// Fails if another process has locked the data directory.
+// Fails if another process has locked one of the data directories.
 Expected<void, IoError> check_lock(const broker::Config& config);
 
 struct TriedPort {

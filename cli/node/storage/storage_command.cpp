@@ -13,6 +13,7 @@
 #include "core/metadata/driver/bootstrap.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
 #include "core/storage/atomic_file.hpp"
@@ -268,7 +269,6 @@ const char* kind_of(const Plan& plan, const std::string& directory) {
 std::vector<storage::DiskOp> operations_of(const std::string& directory,
                                            const std::vector<metadata::FormattedFile>& files) {
     std::vector<storage::DiskOp> operations;
-    operations.emplace_back(storage::MakeDirectory{directory});
     operations.emplace_back(storage::SyncDirectory{storage::parent_of(directory)});
     for (const metadata::FormattedFile& file : files) {
         const std::string path = fmt::format("{}/{}", directory, file.name);
@@ -326,6 +326,28 @@ std::string contradiction(const std::string& directory, const Plan& plan, const 
                        meta->node_id);
 }
 
+using DirectoryLocks = std::vector<std::unique_ptr<runtime::DirectoryLock>>;
+
+// Creates and locks the directories to format. A node that runs in any of the others would not
+// expect them.
+Expected<DirectoryLocks, IoError> lock_fresh(const Plan& plan,
+                                             const std::vector<std::string>& fresh,
+                                             Formatter& formatter) {
+    DirectoryLocks locks;
+    if (fresh.empty()) return locks;
+    for (const std::string& directory : plan.config.directories())
+        TRY(os::check_unlocked(directory));
+    for (const std::string& directory : fresh) {
+        TRY(formatter.run({storage::MakeDirectory{directory}}));
+        locks.push_back(TRY(os::lock_directory(directory)));
+        if (!is_formatted_directory(directory)) continue;
+        return Unexpected{IoError{.code = IoCode::exists,
+                                  .subject = directory,
+                                  .detail = "another process has just formatted it"}};
+    }
+    return locks;
+}
+
 ExitCode format(const StorageFlags& flags) {
     Formatter formatter;
     const auto plan = plan_of(flags, formatter);
@@ -347,6 +369,8 @@ ExitCode format(const StorageFlags& flags) {
         const std::string reason = contradiction(directory, *plan, flags.cluster_id);
         if (!reason.empty()) return fail_format(reason);
     }
+    const auto locks = lock_fresh(*plan, fresh, formatter);
+    if (!locks) return fail_format(locks.error().text());
     if (fresh.empty()) fmt::print("All of the log directories are already formatted.\n");
     const metadata::Release* release =
         metadata::find_release(plan->levels.find(metadata::metadata_version)->second);

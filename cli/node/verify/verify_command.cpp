@@ -9,6 +9,7 @@
 #include "cli/node/verify/compare_replicas.hpp"
 #include "cli/node/verify/salvage.hpp"
 #include "core/os/disk/directory_work.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/storage/atomic_file.hpp"
 
 #include <fmt/format.h>
@@ -207,6 +208,13 @@ std::string objection_to(const LossPlan& plan, const VerifyFlags& flags) {
            "this one, or pass --force for a sole replica";
 }
 
+// The name may be a link from elsewhere to the folder of a running node.
+Expected<std::unique_ptr<runtime::DirectoryLock>, IoError> lock_directory_of(
+    const std::string& folder) {
+    TRY(os::check_unlocked(folder + "/.."));
+    return os::lock_directory(storage::parent_of(folder));
+}
+
 ExitCode run_accept_loss(const VerifyFlags& flags) {
     if (flags.subjects.empty() || !is_log_folder(flags.subjects.front()))
         return complain("verify",
@@ -216,7 +224,7 @@ ExitCode run_accept_loss(const VerifyFlags& flags) {
     const std::string folder = os::absolute_path(flags.subjects.front());
     if (const auto owned = become_owner_of(folder); !owned)
         return fail_verify(owned.error().text());
-    const auto lock = os::lock_file(storage::parent_of(folder) + "/.lock");
+    const auto lock = lock_directory_of(folder);
     if (!lock && lock.error().code == IoCode::exists)
         return fail_verify(
             fmt::format("a node uses {}; stop it first", storage::parent_of(folder)));

@@ -7,7 +7,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <set>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -18,14 +17,6 @@ namespace {
 
 struct CloseDirectory {
     void operator()(DIR* directory) const { ::closedir(directory); }
-};
-
-class FileLock final : public runtime::DirectoryLock {
-public:
-    explicit FileLock(Descriptor descriptor) : descriptor_(std::move(descriptor)) {}
-
-private:
-    Descriptor descriptor_;  // closing it releases the lock
 };
 
 }  // namespace
@@ -98,20 +89,6 @@ Expected<WallTime, IoError> modification_time(const std::string& path) {
         return Unexpected{io_error(errno, path, "read the attributes")};
     return WallTime::from_milliseconds(status.st_mtim.tv_sec * 1000 +
                                        status.st_mtim.tv_nsec / 1'000'000);
-}
-
-Expected<std::unique_ptr<runtime::DirectoryLock>, IoError> lock_file(const std::string& path) {
-    Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
-    if (!file) return Unexpected{io_error(errno, path, "open the lock")};
-    if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
-        IoError error = io_error(errno, path, "lock");
-        if (error.code == IoCode::exists)
-            error.detail =
-                "cannot lock: another process is using this directory; stop it, or choose another "
-                "directory";
-        return Unexpected{std::move(error)};
-    }
-    return std::unique_ptr<runtime::DirectoryLock>(std::make_unique<FileLock>(std::move(file)));
 }
 
 Expected<runtime::Disk::Space, IoError> free_space(const std::string& path) {

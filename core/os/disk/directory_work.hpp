@@ -25,9 +25,6 @@ Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std
 
 Expected<WallTime, IoError> modification_time(const std::string& path);
 
-// Fails with IoCode::exists if this process or another one holds the lock.
-Expected<std::unique_ptr<runtime::DirectoryLock>, IoError> lock_file(const std::string& path);
-
 Expected<runtime::Disk::Space, IoError> free_space(const std::string& path);
 
 }  // namespace glasslog::os

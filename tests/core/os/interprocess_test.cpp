@@ -1,6 +1,7 @@
 // Named pipes, and processes that are not children.
 
 #include "core/os/disk/directory_work.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/process.hpp"
 #include "tests/core/os/support.hpp"
 
