@@ -39,7 +39,8 @@ coordinator::Client client_of(const Call<Body>& call) {
     return {.id = call.client_id,
             .host = "/" + call.access.requester().host,
             .version = call.version,
-            .tenant = call.access.requester().tenant()};
+            .tenant = call.access.requester().tenant(),
+            .principal = call.access.requester().principal};
 }
 
 // `failed` with the error of a response that is a Failure.

@@ -140,7 +140,8 @@ Context GroupShard::context(Instant now) {
             .wall = surroundings_.wall_clock.read(now, surroundings_.runtime.clock.wall()).time,
             .image = *surroundings_.image,
             .topics_version = surroundings_.topics_version,
-            .is_reactor_full = surroundings_.is_full};
+            .is_reactor_full = surroundings_.is_full,
+            .authorizer = surroundings_.authorizer};
 }
 
 GroupShard::Decision GroupShard::decide(Outcome outcome,

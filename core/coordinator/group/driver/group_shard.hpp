@@ -19,6 +19,7 @@ struct Surroundings {
     runtime::Runtime runtime;
     Options options;
     metadata::ImagePtr image;
+    const metadata::Authorizer* authorizer = nullptr;
     std::uint64_t topics_version = 0;
     replication::RetentionClock wall_clock = {};
     bool is_full = false;  // the tenant of the last request may not grow in all shards together

@@ -106,10 +106,11 @@ PartitionIndex partition_of(std::string_view group, std::size_t partition_count)
 Service::Service(const runtime::Runtime& runtime,
                  NodeId node,
                  replication::ReplicaManager& replicas,
-                 Options options)
+                 Options options,
+                 const metadata::Authorizer* authorizer)
     : replicas_(replicas),
-      surroundings_(std::make_unique<Surroundings>(
-          Surroundings{runtime, std::move(options), std::make_shared<const metadata::Image>()})),
+      surroundings_(std::make_unique<Surroundings>(Surroundings{
+          runtime, std::move(options), std::make_shared<const metadata::Image>(), authorizer})),
       hosts_(runtime, node, [this](const replication::PartitionId& id) {
           return std::make_unique<Host<GroupShard>>(*surroundings_, replicas_, id);
       }) {}
@@ -130,6 +131,10 @@ void Service::apply(metadata::ImagePtr image) {
                 (*was)->partitions.size() != (*is)->partitions.size())
                 ++surroundings_->topics_version;
         });
+    decltype(image->security.access_rules)::for_each_change(
+        before->security.access_rules,
+        image->security.access_rules,
+        [this](const Uuid&, const auto*, const auto*) { ++surroundings_->topics_version; });
     if (!has_deletions) return;
     hosts_.for_each_active([this](Host<GroupShard>& host) {
         host.machine().coordinator().on_topics_deleted(surroundings_->runtime.clock.now());

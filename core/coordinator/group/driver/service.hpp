@@ -16,6 +16,10 @@
 #include <memory>
 #include <string_view>
 
+namespace glasslog::metadata {
+class Authorizer;
+}
+
 namespace glasslog::replication {
 class ReplicaManager;
 }
@@ -35,11 +39,13 @@ struct Surroundings;
 
 class Service {
 public:
-    // `replicas` belongs to the same reactor, and must outlive the service.
+    // `replicas` and `authorizer` belong to the same reactor, and must outlive the service. The
+    // authorizer may be null.
     Service(const runtime::Runtime& runtime,
             NodeId node,
             replication::ReplicaManager& replicas,
-            Options options);
+            Options options,
+            const metadata::Authorizer* authorizer);
     ~Service();
 
     // The cost is proportional to the difference from the previous image.

@@ -21,12 +21,47 @@
 #include "core/config/settings/groups.hpp"
 #include "core/coordinator/group/machine/step.hpp"
 #include "core/coordinator/group/machine/subscriptions.hpp"
+#include "core/metadata/access/authorizer.hpp"
 
 #include <algorithm>
 #include <tuple>
 
 namespace glasslog::coordinator {
 namespace {
+
+bool may_describe(const Step& step, const Viewer& viewer, const std::string& topic) {
+    const metadata::AccessQuery query{viewer.principal,
+                                      viewer.host,
+                                      protocol::AclOperation::describe,
+                                      protocol::ResourceType::topic,
+                                      topic};
+    return step.context.authorizer->decide(query).is_allowed;
+}
+
+// An expression matches only what one of its subscribers may describe. It is not enough to leave
+// the other topics out of the responses: the epoch would show whether "secret-a.*" matches any, and
+// so spell out their names. A subscriber whose rights are not known yet keeps the last matches.
+std::vector<std::string> visible_matches(const Step& step, const std::string& regex) {
+    const Group& group = step.group;
+    std::vector<std::string> topics = matching_topics(regex, step.context.image);
+    if (step.context.authorizer == nullptr) return topics;
+    std::set<Viewer> viewers;
+    std::set<std::string> kept;
+    for (const auto& [id, member] : group.stored.members) {
+        if (member.subscribed_topic_regex != regex) continue;
+        const auto last = group.stored.regexes.find(regex);
+        if (const auto viewer = group.viewers.find(id); viewer != group.viewers.end()) {
+            viewers.insert(viewer->second);
+        } else if (kept.empty() && last != group.stored.regexes.end()) {
+            kept.insert(last->second.topics.begin(), last->second.topics.end());
+        }
+    }
+    std::erase_if(topics, [&](const std::string& topic) {
+        const auto sees = [&](const Viewer& viewer) { return may_describe(step, viewer, topic); };
+        return !kept.contains(topic) && std::ranges::none_of(viewers, sees);
+    });
+    return topics;
+}
 
 // As in Kafka, the first assignment of a member does not contain the topics of a new expression.
 void resolve_regexes(Step& step) {
@@ -36,7 +71,7 @@ void resolve_regexes(Step& step) {
     for (const auto& [regex, count] : stored.subscribed_regexes) {
         const auto known = stored.regexes.find(regex);
         if (known != stored.regexes.end() ? has_same_topics : step.has_new_member) continue;
-        RegexMatches matches{.topics = matching_topics(regex, step.context.image),
+        RegexMatches matches{.topics = visible_matches(step, regex),
                              .version = step.context.image.offset.value(),
                              .timestamp = step.context.wall.milliseconds()};
         if (known == stored.regexes.end() || known->second.topics != matches.topics)
@@ -50,6 +85,10 @@ void resolve_regexes(Step& step) {
 
 void begin_epoch(Step& step, std::string reason) {
     step.reason = std::move(reason);
+    // The subscribers of an expression may have changed, and with them its matches.
+    if (!step.group.viewers.empty()) step.group.topics_version.reset();
+    std::erase_if(step.group.viewers,
+                  [&](const auto& one) { return !step.group.stored.members.contains(one.first); });
     resolve_regexes(step);
     const std::int32_t epoch = step.group.stored.epoch.value_or(GroupEpoch{1}).epoch;
     step.write(GroupEpochRecord{GroupEpoch{next_epoch(epoch), metadata_hash(step)}});
@@ -68,8 +107,28 @@ Subscriber subscriber_of(const Step& step, const std::string& id, TopicSizes& si
     };
     std::ranges::for_each(member.subscribed_topic_names, add);
     const auto matches = stored.regexes.find(member.subscribed_topic_regex.value_or(""));
-    if (matches != stored.regexes.end()) std::ranges::for_each(matches->second.topics, add);
+    if (matches == stored.regexes.end()) return subscriber;
+    const auto viewer = step.group.viewers.find(id);
+    for (const std::string& topic : matches->second.topics) {
+        if (viewer == step.group.viewers.end() || may_describe(step, viewer->second, topic))
+            add(topic);
+    }
     return subscriber;
+}
+
+// True if a member is to read a topic that only others with its expression may describe. A target
+// that is already outdated does not count.
+bool has_hidden_target(const Step& step) {
+    const StoredGroup& stored = step.group.stored;
+    if (stored.epoch->epoch != stored.assignment_epoch()) return false;
+    return std::ranges::any_of(step.group.viewers, [&](const auto& viewer) {
+        if (!stored.members.contains(viewer.first)) return false;
+        TopicSizes sizes;
+        const Subscriber subscriber = subscriber_of(step, viewer.first, sizes);
+        return std::ranges::any_of(subscriber.previous, [&](const TopicIdPartition& partition) {
+            return !subscriber.topics.contains(partition.topic);
+        });
+    });
 }
 
 void compute_target(Step& step) {
@@ -152,6 +211,14 @@ void delete_member_records(Step& step, const std::string& id) {
 
 }  // namespace
 
+void note_viewer(Step& step, const std::string& id, const ConsumerMember& member) {
+    if (step.context.authorizer == nullptr || member.subscribed_topic_regex.value_or("").empty())
+        return;
+    const std::string& host = step.client.host;
+    const Viewer viewer{step.client.principal, host.substr(host.find('/') + 1)};
+    if (std::exchange(step.group.viewers[id], viewer) != viewer) step.group.topics_version.reset();
+}
+
 bool has_unresolved_regex(const StoredGroup& stored) {
     return stored.regexes.size() != stored.subscribed_regexes.size();
 }
@@ -195,7 +262,7 @@ void notice_new_topics(Step& step) {
     const std::size_t record_count = step.outcome.records.size();
     resolve_regexes(step);
     if (step.outcome.records.size() > record_count ||
-        metadata_hash(step) != step.group.stored.epoch->metadata_hash)
+        metadata_hash(step) != step.group.stored.epoch->metadata_hash || has_hidden_target(step))
         begin_epoch(step, "a subscribed topic has changed");
 }
 
@@ -259,6 +326,7 @@ void delete_consumer_records(Step& step) {
         delete_member_records(step, std::string(stored.members.begin()->first));
     while (!stored.regexes.empty())
         step.write(RegexRecord{stored.regexes.begin()->first});
+    step.group.viewers.clear();
     step.write(TargetEpochRecord{});
     step.write(GroupEpochRecord{});
 }

@@ -174,6 +174,7 @@ void take_fields(Step& step, const std::string& id, const Beat& beat) {
     if (beat.subscribed_topic_names) member.subscribed_topic_names = *beat.subscribed_topic_names;
     if (beat.subscribed_topic_regex) member.subscribed_topic_regex = beat.subscribed_topic_regex;
     if (beat.server_assignor) member.server_assignor = beat.server_assignor;
+    note_viewer(step, id, member);
     update_member(step, id, std::move(member));
 }
 

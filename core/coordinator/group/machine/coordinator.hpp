@@ -46,6 +46,10 @@
 #include "core/trace/kinds/group.hpp"
 #include "core/trace/kinds/transaction.hpp"
 
+namespace glasslog::metadata {
+class Authorizer;
+}
+
 namespace glasslog::coordinator {
 
 // What a step reads besides the state.
@@ -53,9 +57,10 @@ struct Context {
     Instant now;
     WallTime wall;
     const metadata::Image& image;
-    std::uint64_t topics_version = 0;  // changes when topics or partitions are added or deleted
+    std::uint64_t topics_version = 0;  // changes with the topics, their sizes, and the ACLs
     Uuid random;                       // for the id of a new member
     bool is_reactor_full = false;      // the tenant may not grow in its partitions together
+    const metadata::Authorizer* authorizer = nullptr;  // null: everybody may see every topic
 };
 
 struct Reply {

@@ -135,6 +135,14 @@ struct StreamsGroup {
     std::int64_t memory_bytes = 0;  // an estimate for task_offsets and description
 };
 
+// Whose ACLs decide which topics the regular expression of a member matches.
+struct Viewer {
+    std::string principal;
+    std::string host;
+
+    friend auto operator<=>(const Viewer&, const Viewer&) = default;
+};
+
 struct Group {
     StoredGroup stored;
     ClassicGroup classic;  // empty in a group of another type
@@ -146,6 +154,10 @@ struct Group {
     std::optional<std::uint64_t> topics_version;  // with which the subscriptions were resolved
     GroupSummary reported;                        // as the last trace event has shown it
     std::string tenant;                           // who pays; empty from a load until it grows
+
+    // By member id, if there are ACLs. The log has no principals, so a member that was loaded from
+    // it is missing until its next heartbeat.
+    std::map<std::string, Viewer> viewers;
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 

@@ -99,6 +99,7 @@ struct Client {
     protocol::Version version;     // the version of the request
     bool requires_stable = false;  // OffsetFetch fails while a transaction may change the offset
     std::string tenant = {};
+    std::string principal = {};
 };
 
 struct Request {

@@ -171,6 +171,9 @@ void advance_member(Step& step, const std::string& id, const std::optional<Parti
 std::int64_t metadata_hash(const Step& step);
 
 // True while some subscribed topics are not known yet.
+// Notes whose rights count for the expression of a member. Call it before update_member().
+void note_viewer(Step& step, const std::string& id, const ConsumerMember& member);
+
 bool has_unresolved_regex(const StoredGroup& stored);
 
 // Starts a new epoch if subscribed topics have changed.
