@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <bit>
 #include <cstdlib>
 
 namespace glasslog::sim::servers {
@@ -16,6 +17,24 @@ std::string printed_start(const protocol::MessageFacts& facts,
                           const Asked& asked) {
     return protocol::print_message(facts, message, asked.header.request_api_version)
         .substr(0, printed_bytes_max);
+}
+
+// Converts UTF-8 to UTF-16. A byte that begins no character, and an incomplete character, become
+// U+FFFD. The broker's own function is not used, so that its mistakes are found.
+std::u16string java_string_of(std::string_view text) {
+    std::u16string units;
+    for (std::size_t at = 0; at < text.size();) {
+        const auto lead = static_cast<std::uint8_t>(text[at++]);
+        const int length = std::countl_one(lead);
+        std::uint32_t code = lead & (0x7FU >> length);
+        int missing = length > 4 ? 0 : length - 1;
+        for (; missing > 0 && at < text.size() && (text[at] & 0xC0) == 0x80; --missing)
+            code = code * 64 + static_cast<std::uint8_t>(text[at++]) % 64U;
+        if (length == 1 || length > 4 || missing > 0) code = 0xFFFD;
+        if (code > 0xFFFF) units += static_cast<char16_t>(0xD7C0 + code / 1024);
+        units += static_cast<char16_t>(code > 0xFFFF ? 0xDC00 + code % 1024 : code);
+    }
+    return units;
 }
 
 }  // namespace
@@ -71,13 +90,10 @@ NodeId fetcher_of(const Asked& fetch) {
     return has_state ? request.replica_state.replica_id : request.replica_id;
 }
 
-std::optional<PartitionIndex> home_of(std::string_view key, const metadata::Topic& topic) {
+PartitionIndex home_of(std::string_view key, const metadata::Topic& topic) {
     std::uint32_t hash = 0;
-    for (const char character : key) {
-        const auto unit = static_cast<std::uint8_t>(character);
-        if (unit > INT8_MAX) return std::nullopt;
+    for (const char16_t unit : java_string_of(key))
         hash = 31 * hash + unit;
-    }
     const auto java_hash = static_cast<std::int32_t>(hash);
     const auto count = static_cast<std::int32_t>(topic.partitions.size());
     return PartitionIndex(java_hash == INT32_MIN ? 0 : std::abs(java_hash) % count);
@@ -88,9 +104,8 @@ const ReplicaMirror* find_home(const ServerView& server,
                                std::string_view topic,
                                std::string_view key) {
     const metadata::Topic* const found = image.find_topic(topic);
-    const auto index = found == nullptr ? std::nullopt : home_of(key, *found);
-    if (!index) return nullptr;
-    const auto mirror = server.replicas.find({found->id, *index});
+    if (found == nullptr) return nullptr;
+    const auto mirror = server.replicas.find({found->id, home_of(key, *found)});
     return mirror == server.replicas.end() ? nullptr : &mirror->second;
 }
 

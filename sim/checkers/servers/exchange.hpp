@@ -117,9 +117,8 @@ struct Coordinated {
     }
 };
 
-// Returns the partition of a coordinator's topic that stores the key, computed as Kafka does. It is
-// empty for a key that is not in ASCII.
-std::optional<PartitionIndex> home_of(std::string_view key, const metadata::Topic& topic);
+// Returns the partition of a coordinator's topic that stores the key, computed as Kafka does.
+PartitionIndex home_of(std::string_view key, const metadata::Topic& topic);
 
 // Returns the replica that stores the key, or nullptr.
 const ReplicaMirror* find_home(const ServerView& server,

@@ -166,12 +166,8 @@ Complaint judge_coordinator(const Exchange& exchange,
         static_cast<std::uint8_t>(exchange.asked.as<protocol::FindCoordinatorRequest>().key_type);
     const metadata::Topic* const topic =
         type < topics.size() ? exchange.image->find_topic(topics[type]) : nullptr;
-    NodeId leader = no_node;
-    if (topic != nullptr) {
-        const std::optional<PartitionIndex> home = home_of(shown.key, *topic);
-        if (!home) return std::nullopt;
-        leader = topic->find(*home)->leader;
-    }
+    const NodeId leader =
+        topic == nullptr ? no_node : topic->find(home_of(shown.key, *topic))->leader;
     if (shown.error_code == WireError::coordinator_not_available &&
         usable_endpoint(exchange, leader) != nullptr)
         return fmt::format("the coordinator of {} is available", shown.key);

@@ -249,12 +249,11 @@ void check_add_offsets(const Exchange& exchange) {
     // The first request of a cluster waits for the topic.
     if (topic == nullptr && error == WireError::none)
         topic = exchange.image->find_topic(GroupLog::topic());
-    const auto home = topic == nullptr ? std::nullopt : home_of(request.group_id, *topic);
-    if (!home) return;
+    if (topic == nullptr) return;
     check_added(exchange,
                 request.transactional_id,
                 {request.producer_id, request.producer_epoch},
-                {topic->name, {}, *home},
+                {topic->name, {}, home_of(request.group_id, *topic)},
                 error);
 }
 
