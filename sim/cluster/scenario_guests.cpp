@@ -16,6 +16,16 @@ namespace {
 constexpr Duration head_start_of_services = Duration::seconds(1);
 constexpr Duration wait_for_brokers_max = Duration::seconds(5);
 
+// A correct program can fail until what its last process has left has timed out: a session after
+// 45 seconds, or a transaction after a minute. Some timeouts are longer, and cause one late
+// failure.
+constexpr Duration crash_loop_time = Duration::seconds(60);
+constexpr std::size_t crash_loop_failures_min = 3;
+
+constexpr Duration doubled_delay_max = Duration::seconds(10);
+constexpr Duration recovery_margin = Duration::seconds(5);
+constexpr Duration outlived_time_max = Duration::seconds(120);
+
 std::vector<runtime::Endpoint> bootstrap_of_guest(const Scenario& scenario,
                                                   const std::string& name) {
     const bool is_plain = scenario.security.plaintext.contains(name);
@@ -82,9 +92,43 @@ void ScenarioGuests::see_exit(const std::string& name, bool is_own, bool has_fai
         history_.guests().guests[name].is_over = true;
         return;
     }
-    world_.at(world_.now() + guest->restart->delay, [this, node, name] {
+    world_.at(world_.now() + restart_delay(name, *guest->restart), [this, node, name] {
         if (!is_over(node) && find_guest(scenario_, name) != nullptr) world_.restart(node);
     });
+}
+
+Duration ScenarioGuests::restart_delay(const std::string& name, const RestartPolicy& policy) const {
+    const std::size_t count = history_.guests().guests.at(name).failures_since(ending_at_).size();
+    Duration delay = policy.delay;
+    for (std::size_t i = 1; i < count && delay < doubled_delay_max; ++i)
+        delay = std::min(delay + delay, doubled_delay_max);
+    return delay;
+}
+
+// Returns nullptr unless the guest has failed, and is still wanted.
+const GuestActivity* ScenarioGuests::find_failed(const std::string& name) const {
+    const auto& guests = history_.guests().guests;
+    const auto guest = guests.find(name);
+    const bool has_failed =
+        guest != guests.end() && !guest->second.is_over && !guest->second.failures.empty();
+    return has_failed ? &guest->second : nullptr;
+}
+
+bool ScenarioGuests::is_in_crash_loop(const std::string& name) const {
+    const GuestActivity* const guest = find_failed(name);
+    return guest != nullptr &&
+           guest->failures_since(ending_at_).size() >= crash_loop_failures_min &&
+           guest->failures.back().at >=
+               std::max(ending_at_, guest->failures.front().at) + crash_loop_time;
+}
+
+bool ScenarioGuests::is_recovering(const std::string& name) const {
+    const GuestActivity* const guest = find_failed(name);
+    if (guest == nullptr) return false;
+    const GuestFailure& last = guest->failures.back();
+    return last.process == guest->process_count ||
+           world_.now() <
+               guest->started_at + std::min(last.lifetime, outlived_time_max) + recovery_margin;
 }
 
 bool ScenarioGuests::is_over(NodeId node) const {

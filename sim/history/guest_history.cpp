@@ -11,8 +11,9 @@ constexpr std::size_t searched_guest_records_max = 2'000;
 
 }  // namespace
 
-void GuestActivity::begin_process() {
+void GuestActivity::begin_process(Instant now) {
     ++process_count;
+    started_at = active_at = now;
     is_over = false;
     own_exit_code.reset();
     first_line_of_process = lines.size();
@@ -22,24 +23,68 @@ void GuestActivity::begin_process() {
         reading.position = no_offset;
 }
 
+void GuestActivity::end_process(Instant now, int code, int signal) {
+    if (signal == 0) own_exit_code = code;
+    if (code == 0 && signal == 0) return failures.clear();
+    failures.push_back({.process = process_count,
+                        .at = now,
+                        .lifetime = now - started_at,
+                        .code = code,
+                        .signal = signal,
+                        .first_line = first_line_of_process,
+                        .line_count = lines.size() - first_line_of_process});
+}
+
+std::span<const GuestFailure> GuestActivity::failures_since(Instant time) const {
+    return {std::ranges::lower_bound(failures, time, {}, &GuestFailure::at), failures.end()};
+}
+
+std::optional<std::size_t> GuestActivity::find_doubtful(const RecordAttempt& attempt) const {
+    for (auto one = doubtful_.lower_bound({attempt.content, 0});
+         one != doubtful_.end() && one->first == attempt.content;
+         ++one) {
+        const RecordAttempt& failed = records[one->second].last;
+        if (failed.partition == attempt.partition &&
+            failed.sequence.producer == attempt.sequence.producer)
+            return one->second;
+    }
+    return std::nullopt;
+}
+
+// A library that moves a record to another partition gives it a new timestamp, and so does an
+// application that writes it again. With the old one, the two were written side by side.
+void GuestActivity::name_successor(std::size_t number) {
+    const RecordAttempt& attempt = records[number].first;
+    for (auto one = doubtful_.lower_bound({attempt.content, 0});
+         one != doubtful_.end() && one->first == attempt.content;
+         ++one) {
+        GuestRecord& failed = records[one->second];
+        if (failed.successor || (failed.last.partition != attempt.partition &&
+                                 failed.last.timestamp_ms == attempt.timestamp_ms))
+            continue;
+        failed.successor = number;
+        return;
+    }
+}
+
 AttemptResult GuestActivity::send(const RecordAttempt& attempt) {
     AttemptResult result{records.size()};
-    const auto known = sequenced_.find({attempt.sequence, attempt.content});
-    const auto doubted = doubtful_.lower_bound({attempt.content, 0});
-    if (known != sequenced_.end()) {
+    const std::tuple key{attempt.partition, attempt.sequence, attempt.content};
+    if (const auto known = sequenced_.find(key); known != sequenced_.end()) {
         result = {known->second, AttemptSort::same_sequence};
-    } else if (doubted != doubtful_.end() && doubted->first == attempt.content) {
-        result = {doubted->second, AttemptSort::repetition};
+    } else if (const auto doubted = find_doubtful(attempt)) {
+        result = {*doubted, AttemptSort::repetition};
     }
-    if (attempt.sequence.is_idempotent())
-        sequenced_[{attempt.sequence, attempt.content}] = result.number;
+    if (attempt.sequence.is_idempotent()) sequenced_[key] = result.number;
     if (result.sort == AttemptSort::first) {
         records.push_back({attempt, attempt, process_count});
+        name_successor(result.number);
         active_at = attempt.sent_at;
         return result;
     }
     doubtful_.erase({attempt.content, result.number});
     GuestRecord& record = records[result.number];
+    record.successor.reset();  // It was not given up.
     ++record.retry_count;
     if (attempt.timestamp_ms != record.last.timestamp_ms) ++record.restamped_count;
     if (!record.is_acked) record.last = attempt;

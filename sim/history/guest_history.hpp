@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -29,7 +30,8 @@ struct RecordContent {
     friend auto operator<=>(const RecordContent&, const RecordContent&) = default;
 };
 
-// What lets a leader recognize a retry (KIP-98). All are -1 without idempotence.
+// What lets a leader recognize a retry (KIP-98). Each partition has its own numbers. All are -1
+// without idempotence.
 struct RecordSequence {
     ProducerId producer = no_producer_id;
     ProducerEpoch epoch = no_producer_epoch;
@@ -58,7 +60,11 @@ struct GuestRecord {
     std::int64_t retry_count = 0;
     std::int64_t restamped_count = 0;  // those retries that had a new timestamp
     bool is_acked = false;
-    Offset offset = no_offset;  // in the partition of `last`
+    Offset offset = no_offset;
+
+    // Its last attempt has failed, and this later record with the same content may stand for it:
+    // one in another partition, or of another producer.
+    std::optional<std::size_t> successor = {};
 
     TopicPartition partition() const { return {last.content.topic, last.partition}; }
 };
@@ -89,14 +95,31 @@ struct AttemptResult {
     AttemptSort sort = AttemptSort::first;
 };
 
+// A process that has ended by itself, with an error or a signal.
+struct GuestFailure {
+    std::int64_t process = 0;
+    Instant at;
+    Duration lifetime;
+    int code = 0;
+    int signal = 0;
+    std::size_t first_line = 0;  // its output in GuestActivity::lines
+    std::size_t line_count = 0;
+};
+
 // Everything about one guest.
 class GuestActivity {
 public:
-    void begin_process();
+    void begin_process(Instant now);
 
-    // An attempt is a retry if the process has sent this content before, either with this sequence
-    // number, or in a request that has failed. A new process does not know what the last has sent,
-    // so its records are new.
+    // The process has ended by itself.
+    void end_process(Instant now, int code, int signal);
+
+    // Returns those of `failures` that are not before this time.
+    std::span<const GuestFailure> failures_since(Instant time) const;
+
+    // An attempt is a retry if its producer has sent this content to this partition before, either
+    // with this sequence number, or in a request that has failed. A new process does not know what
+    // the last has sent, so its records are new.
     AttemptResult send(const RecordAttempt& attempt);
 
     // The request of the record has ended without an acknowledgement.
@@ -116,6 +139,9 @@ public:
     bool is_over = false;  // it has done its work or is dismissed, so no fault starts it again
     Instant active_at;     // when it has last printed, written, received or committed something new
     std::optional<int> own_exit_code;  // if its last process has ended by itself, without a signal
+    Instant started_at;
+    std::vector<GuestFailure>
+        failures;  // since it has last exited with 0, or committed new offsets
     std::vector<std::string> lines;
     std::size_t first_line_of_process = 0;
     std::vector<GuestRecord> records;
@@ -132,7 +158,10 @@ private:
         std::int64_t match_count = 0;
     };
 
-    std::map<std::pair<RecordSequence, RecordContent>, std::size_t> sequenced_;
+    std::optional<std::size_t> find_doubtful(const RecordAttempt& attempt) const;
+    void name_successor(std::size_t number);
+
+    std::map<std::tuple<PartitionIndex, RecordSequence, RecordContent>, std::size_t> sequenced_;
     std::set<std::pair<RecordContent, std::size_t>> doubtful_;
     mutable std::map<std::string, Search> searches_;  // a condition asks after every event
 };

@@ -51,6 +51,8 @@ public:
                 Counts& counts = contents_[record.first.content];
                 ++counts.record_count;
                 counts.restamped_count += record.restamped_count;
+                counts.replaced_count += record.successor ? 1 : 0;
+                counts.partitions.insert(record.last.partition);
                 counts.writer = name;
             }
         }
@@ -99,18 +101,16 @@ public:
         return worst;
     }
 
-    // Only a record that its library has retried can be stored more often than it was written. An
-    // application that writes equal records, such as heartbeats, may have given up on one and sent
-    // the next. So for it, a retry with a new timestamp counts as a record of its own.
+    // Only a record that was sent again can be stored more often than it was written.
     std::optional<Evidence> duplicate(const std::string& name, const GuestActivity& guest) const {
         std::optional<Evidence> worst;
         for (const GuestRecord& record : guest.records) {
             const Counts& counts = contents_.at(record.first.content);
-            const std::int64_t written_count =
-                counts.record_count + (counts.record_count > 1 ? counts.restamped_count : 0);
-            if (record.retry_count == 0 || std::ssize(counts.copies) <= written_count) continue;
-            const RecordCopy& first = counts.copies.end()[-2];
-            const RecordCopy& second = counts.copies.back();
+            const bool is_sent_again = record.retry_count > 0 || record.successor;
+            if (!is_sent_again ||
+                std::ssize(counts.copies) <= written_count(record.first.content.topic, counts))
+                continue;
+            const auto [first, second] = last_two_copies(counts, record.partition());
             const std::string excuse = why_stored_again(name, record, first, second);
             keep_worse(worst,
                        Evidence{fmt::format("a record of {} is stored at {} and again at {}{}{}",
@@ -184,9 +184,33 @@ private:
     struct Counts {
         std::int64_t record_count = 0;
         std::int64_t restamped_count = 0;
+        std::int64_t replaced_count = 0;      // those that have a successor
+        std::set<PartitionIndex> partitions;  // to which they were sent
         std::string writer;
         std::vector<RecordCopy> copies;  // those that a read_committed consumer receives
     };
+
+    // Returns how often the applications can have meant to write this content. Those that write
+    // equal records, such as heartbeats or one for every partition, may have given up on one and
+    // sent the next. So for them, successors and retries with a new timestamp count as well.
+    std::int64_t written_count(const std::string& topic, const Counts& counts) const {
+        const auto is_left_out = [&](const auto& log) {
+            return log.first.topic == topic && !counts.partitions.contains(log.first.partition);
+        };
+        const bool is_broadcast =
+            counts.partitions.size() > 1 && std::ranges::none_of(logs_, is_left_out);
+        if (counts.record_count - counts.replaced_count == 1 && !is_broadcast) return 1;
+        return counts.record_count + counts.restamped_count;
+    }
+
+    // Prefers two in this partition. There must be at least two.
+    static std::pair<RecordCopy, RecordCopy> last_two_copies(const Counts& counts,
+                                                             const TopicPartition& partition) {
+        std::vector<RecordCopy> own = counts.copies;
+        std::erase_if(own, [&](const RecordCopy& copy) { return copy.partition != partition; });
+        const std::vector<RecordCopy>& copies = own.size() < 2 ? counts.copies : own;
+        return {copies.end()[-2], copies.back()};
+    }
 
     void find_copies(const TopicPartition& partition, const UncompactedLog& log) {
         for (const CommittedBatch& batch : log.batches()) {
@@ -224,8 +248,7 @@ private:
                                  const RecordCopy& second) const {
         if (!record.last.sequence.is_idempotent())
             return "the producer of " + name + " is not idempotent";
-        if (record.first.sequence != record.last.sequence ||
-            record.first.partition != record.last.partition)
+        if (record.first.sequence != record.last.sequence || record.successor)
             return name + " has sent it again with a new sequence number";
         return excuse_for(
             history_.promises().why_repeated(second.partition, first.offset, second.offset));

@@ -1,5 +1,6 @@
 #include "sim/run/guest_ending.hpp"
 
+#include "sim/checkers/guests/guest_checks.hpp"
 #include "sim/language/parser/guest_parser.hpp"
 #include "sim/workloads/guests/guest_program.hpp"
 
@@ -14,7 +15,8 @@ namespace {
 
 constexpr Duration writers_time = Duration::seconds(20);
 
-// A reader that has just started again may have work in its own files, which we do not see.
+// A guest that has just started again may have work in its own files, which we do not see, or may
+// find there why it cannot start.
 constexpr Duration recovery_time = Duration::seconds(5);
 
 // Readers that have committed everything are done after this much silence.
@@ -34,6 +36,7 @@ constexpr Duration guest_stall_max = Duration::seconds(360);
 constexpr Duration open_transaction_time_max = Duration::seconds(80);
 
 constexpr Duration readers_time_max = Duration::seconds(1'800);
+constexpr Duration recoveries_time_max = Duration::seconds(1'800);
 constexpr Duration checker_time_max = Duration::seconds(600);
 constexpr Duration dismissal_time = guest_grace_time + Duration::seconds(1);
 
@@ -58,30 +61,80 @@ GuestEnding::GuestEnding(Context context)
       history_(context_.conditions.history().guests()),
       promises_(context_.conditions.history().promises()) {}
 
+bool GuestEnding::wait(const std::function<bool()>& is_done, Duration limit) {
+    const std::vector<std::string> names = guest_names(context_.cluster.setup());
+    const Instant deadline = world_.now() + limit;
+    auto looping = names.end();
+    const auto needs_attention = [&] {
+        looping = std::ranges::find_if(names, [this](const std::string& name) {
+            return context_.cluster.guests().is_in_crash_loop(name);
+        });
+        return looping != names.end() || is_done();
+    };
+    while (context_.wait(needs_attention, deadline - std::min(deadline, world_.now()))) {
+        if (looping == names.end()) return true;
+        end_crash_loop(*looping);
+    }
+    return false;
+}
+
+void GuestEnding::wait_for_recoveries() {
+    const std::vector<std::string> names = guest_names(context_.cluster.setup());
+    const auto is_recovering = [this](const std::string& name) {
+        return context_.cluster.guests().is_recovering(name);
+    };
+    wait([&] { return std::ranges::none_of(names, is_recovering); }, recoveries_time_max);
+}
+
+void GuestEnding::end_crash_loop(const std::string& name) {
+    const GuestActivity& guest = history_.guests.at(name);
+    Evidence loop = evidence_of_failure(name, guest, guest.failures.back(), GuestRole::application);
+    loop.text = fmt::format("after {} failures in a row, and with all faults healed, {}",
+                            guest.failures.size() - 1,
+                            loop.text);
+    loop.excuse = context_.obstacle();
+    context_.report(property::guest_survives, loop);
+    context_.cluster.guests().dismiss(name);
+}
+
 void GuestEnding::drain_applications() {
     const Scenario& setup = context_.cluster.setup();
     ScenarioGuests& guests = context_.cluster.guests();
-    Instant last_dismissal = world_.now();
+    guests.begin_ending();
     std::vector<std::string> draining;
+    bool may_begin_to_fail = false;
     for (const std::string& name : guest_names(setup)) {
         const GuestLoad& guest = *find_guest(setup, name);
         const NodeId node = *world_.find_node(name);
         const bool is_wanted = !guest.starts_later || history_.guests.contains(name);
         if (guest.role == GuestRole::checker || !is_wanted || guests.is_over(node)) continue;
+        may_begin_to_fail |= guest.restart && !world_.is_running(node);
         world_.restart(node);
-        if (!guest.drain) continue;
-        draining.push_back(name);
-        last_dismissal = std::max(last_dismissal, world_.now() + *guest.drain);
-        world_.at(world_.now() + *guest.drain, [&guests, name] { guests.dismiss(name); });
+        if (guest.drain) draining.push_back(name);
     }
-    context_.wait([this] { return undismissed(false).empty(); }, writers_time);
+    if (may_begin_to_fail) wait([] { return false; }, recovery_time);
+    wait_for_recoveries();
+    Instant last_dismissal = world_.now();
+    for (const std::string& name : draining) {
+        const Instant dismissal = world_.now() + *find_guest(setup, name)->drain;
+        last_dismissal = std::max(last_dismissal, dismissal);
+        world_.at(dismissal, [&guests, name] {
+            if (!guests.is_recovering(name)) guests.dismiss(name);
+        });
+    }
+    const auto have_writers_ended = [this] { return undismissed(false).empty(); };
+    wait(have_writers_ended, writers_time);
+    const Instant due = world_.now();
+    wait_for_recoveries();
+    if (world_.now() > due) wait(have_writers_ended, writers_time);
     dismiss(undismissed(false));
     const auto is_over = [&](const std::string& name) {
         return guests.is_over(*world_.find_node(name));
     };
-    context_.wait([&] { return std::ranges::all_of(draining, is_over); },
-                  last_dismissal - std::min(last_dismissal, world_.now()));
+    wait([&] { return std::ranges::all_of(draining, is_over); },
+         last_dismissal - std::min(last_dismissal, world_.now()));
     drain_readers();
+    wait_for_recoveries();
     dismiss(guest_names(setup, GuestRole::application));
 }
 
@@ -102,7 +155,7 @@ void GuestEnding::drain_readers() {
     };
     const std::size_t reader_count = undismissed(true).size();
     if (reader_count == 0) return;
-    if (!context_.wait(is_done, readers_time_max)) return;
+    if (!wait(is_done, readers_time_max)) return;
     if (now.lag) {
         now.lag->excuse = context_.obstacle();
         mention_wrong_hosts(world_, *now.lag);
@@ -185,10 +238,10 @@ void GuestEnding::run_checkers() {
         });
     };
     for (const std::string& name : guest_names(setup, GuestRole::checker)) {
-        context_.wait(are_stable, open_transaction_time_max);
+        wait(are_stable, open_transaction_time_max);
         const Instant deadline = world_.now() + checker_time_max;
         world_.restart(*world_.find_node(name));
-        if (context_.wait([&] { return are_down({name}); }, checker_time_max)) continue;
+        if (wait([&] { return are_down({name}); }, checker_time_max)) continue;
         const std::string excuse = context_.obstacle();
         if (world_.now() >= deadline || !excuse.empty()) {
             context_.report(property::checker_passes,
@@ -223,7 +276,7 @@ bool GuestEnding::are_down(const std::vector<std::string>& names) const {
 void GuestEnding::dismiss(const std::vector<std::string>& names) {
     for (const std::string& name : names)
         context_.cluster.guests().dismiss(name);
-    context_.wait([&] { return are_down(names); }, dismissal_time);
+    wait([&] { return are_down(names); }, dismissal_time);
 }
 
 }  // namespace glasslog::sim

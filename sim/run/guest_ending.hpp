@@ -10,6 +10,9 @@
 // 5. The services get SIGTERM.
 //
 // An application with a `drain` time gets SIGTERM after just that time, unless it has ended.
+//
+// No guest is dismissed while it keeps failing and starting again, because that would hide a
+// program that never works. It either recovers, or is reported for its crash loop.
 
 #include "sim/checkers/checkers.hpp"
 
@@ -51,6 +54,11 @@ private:
         Instant active_at;
         std::optional<Evidence> lag;  // a group has not even fetched everything
     };
+
+    // Works like Context::wait, and meanwhile reports and dismisses the guests in a crash loop.
+    bool wait(const std::function<bool()>& is_done, Duration limit);
+    void wait_for_recoveries();
+    void end_crash_loop(const std::string& name);
 
     void drain_readers();
     Progress progress() const;

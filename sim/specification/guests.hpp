@@ -12,8 +12,8 @@ inline constexpr Property guest_survives{
     .name = "guest-survives",
     .needs = Need::guests,
     .statement =
-        "A guest does not end by itself with an error or a signal, unless it has the option "
-        "`restarts` or `retries`.",
+        "A guest does not end by itself with an error or a signal. With the option `restarts` or "
+        "`retries` it may, but once all faults are healed, it must not keep failing for a minute.",
     .violated = tr_later("a program has failed")};
 
 inline constexpr Property checker_passes{

@@ -139,6 +139,7 @@ std::string guest_line(const TestPlan& plan,
     for (const auto& [variable, value] : plan.environment)
         line += fmt::format(" {}=\"{}\"", variable, value);
     if (program.role == sim::GuestRole::checker) return line + " last";
+    if (plan.restarts_after_failure) line += " retries 1s";
     if (program.role == sim::GuestRole::service) return line + " service";
     return line;
 }
@@ -317,9 +318,7 @@ std::string search_text(const TestPlan& plan, const Rehearsal& rehearsal) {
     const auto options_of = [&](const std::string& name) {
         const auto guest = std::ranges::find(guests, name, &sim::GuestSummary::name);
         const bool is_finite = guest != guests.end() && !guest->is_reader && guest->own_exit_code;
-        return fmt::format("{}{}",
-                           plan.restarts_after_failure ? " retries 1s" : "",
-                           is_finite ? " drain 10min" : "");
+        return is_finite ? " drain 10min" : "";
     };
     // A program that skips records without any fault means to do so.
     const bool reads_everything =

@@ -43,7 +43,7 @@ std::string survey_text(TestPlan plan);
 // Adds the topics that the guests have asked for, but not created. Returns false if there are none.
 bool add_wanted_topics(TestPlan& plan, std::span<const sim::GuestSummary> guests);
 
-// A whole run without faults. No program starts again in it, so one that always fails is noticed.
+// A whole run without faults.
 std::string rehearsal_text(const TestPlan& plan);
 
 struct Rehearsal {

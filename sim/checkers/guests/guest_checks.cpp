@@ -22,8 +22,7 @@ constexpr int signals_of_bugs[]{4, 6, 7, 8, 11};
 
 // Returns the line with which the process has explained its end. A checker ends with its verdict,
 // whereas an uncaught error is followed by a stack trace in most languages.
-std::string reason_of_exit(const GuestActivity& guest, bool is_checker) {
-    const auto lines = std::span(guest.lines).subspan(guest.first_line_of_process);
+std::string reason_of_exit(std::span<const std::string> lines, bool is_checker) {
     std::string last;
     bool is_above_frame = false;
     for (const std::string& line :
@@ -84,26 +83,24 @@ public:
     }
 
 private:
-    // Programs answer SIGTERM with all kinds of exit codes, so after it only a crash counts.
+    // Programs answer SIGTERM with all kinds of exit codes, so after it only a crash counts. A
+    // guest that starts again may fail, but must stop doing so; GuestEnding judges that.
     void see_exit(const std::string& name, const trace::kinds::GuestExited& exit) {
         const GuestLoad* const guest = find_guest(cluster_.setup(), name);
-        if (guest == nullptr || guest->restart) return;
+        if (guest == nullptr) return;
         const bool is_checker = guest->role == GuestRole::checker;
         const Property& property = is_checker ? property::checker_passes : property::guest_survives;
         const bool has_failed = exit.cause == trace::GuestEnd::own
                                     ? exit.code != 0 || exit.signal != 0
                                     : std::ranges::count(signals_of_bugs, exit.signal) > 0;
-        if (!has_failed) return report_.compared(property, 1, name);
-        const std::string reason =
-            fmt::format("{:.300}", reason_of_exit(history_.guests().guests.at(name), is_checker));
-        const std::string how = exit.signal == 0 ? fmt::format("exited with {}", exit.code)
-                                                 : fmt::format("ended by signal {}", exit.signal);
-        const std::string gist = gist_of_reason(reason);
-        report_(property,
-                Evidence{
-                    .text = fmt::format("{} {}{}{}", name, how, reason.empty() ? "" : ": ", reason),
-                    .affected = {.client = name},
-                    .variant = fmt::format("{}: {}", name, gist.empty() ? how : gist)});
+        if (!has_failed || guest->restart) return report_.compared(property, 1, name);
+        const GuestActivity& activity = history_.guests().guests.at(name);
+        const GuestFailure failure{
+            .code = exit.code,
+            .signal = exit.signal,
+            .first_line = activity.first_line_of_process,
+            .line_count = activity.lines.size() - activity.first_line_of_process};
+        report_(property, evidence_of_failure(name, activity, failure, guest->role));
     }
 
     ScenarioCluster& cluster_;
@@ -113,6 +110,21 @@ private:
 };
 
 }  // namespace
+
+Evidence evidence_of_failure(const std::string& name,
+                             const GuestActivity& guest,
+                             const GuestFailure& failure,
+                             GuestRole role) {
+    const auto lines = std::span(guest.lines).subspan(failure.first_line, failure.line_count);
+    const std::string reason =
+        fmt::format("{:.300}", reason_of_exit(lines, role == GuestRole::checker));
+    const std::string how = failure.signal == 0 ? fmt::format("exited with {}", failure.code)
+                                                : fmt::format("ended by signal {}", failure.signal);
+    const std::string gist = gist_of_reason(reason);
+    return {.text = fmt::format("{} {}{}{}", name, how, reason.empty() ? "" : ": ", reason),
+            .affected = {.client = name},
+            .variant = fmt::format("{}: {}", name, gist.empty() ? how : gist)};
+}
 
 std::unique_ptr<Checker> make_guest_checks(ScenarioCluster& cluster,
                                            const History& history,

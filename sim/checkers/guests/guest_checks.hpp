@@ -8,6 +8,12 @@
 
 namespace glasslog::sim {
 
+// Says how a process has failed, and with which of its lines it has explained that.
+Evidence evidence_of_failure(const std::string& name,
+                             const GuestActivity& guest,
+                             const GuestFailure& failure,
+                             GuestRole role);
+
 std::unique_ptr<Checker> make_guest_checks(ScenarioCluster& cluster,
                                            const History& history,
                                            const PromiseModel& model,

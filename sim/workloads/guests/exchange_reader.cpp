@@ -363,6 +363,7 @@ void ExchangeReader::see_committed(const auto& response, const OpenExchange& exc
             latest = std::max(latest, asked->second);
             if (asked->second <= commits.highest) continue;
             commits.highest = asked->second;
+            activity_.failures.clear();
             activity_.active_at = history_.promises().now();
         }
     }

@@ -24,8 +24,7 @@ GuestProgram::GuestProgram(const runtime::Runtime& runtime, Setup setup)
       activity_(setup_.history.guests().guests[setup_.launch.name]),
       reader_(setup_.launch.name, setup_.history, runtime.trace, setup_.reporter),
       tap_(runtime.transport, reader_, *this) {
-    activity_.begin_process();
-    activity_.active_at = setup_.history.promises().now();
+    activity_.begin_process(setup_.history.promises().now());
 }
 
 void GuestProgram::start() {
@@ -89,7 +88,8 @@ void GuestProgram::on_exit(GuestExit exit) {
     }
     if (std::exchange(has_ended_, true)) return;
     timer_.cancel();
-    if (cause_ == trace::GuestEnd::own && exit.signal == 0) activity_.own_exit_code = exit.code;
+    if (cause_ == trace::GuestEnd::own)
+        activity_.end_process(setup_.history.promises().now(), exit.code, exit.signal);
     const trace::kinds::GuestExited event{cause_, exit.code, exit.signal};
     trace::emit(runtime_.trace, event);
     setup_.on_exit(event);

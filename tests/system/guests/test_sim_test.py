@@ -200,6 +200,94 @@ def test_an_unusual_program_is_no_false_alarm(shop, name):
     search(shop, "unusual.py", "--with=python3 till.py", "--seeds=4", "--shrink-seconds=0", *words, code=0)
 
 
+BROADCASTER = """cluster brokers 3 controllers 1
+topic control partitions 3 replicas 3
+guest all "python3 all.py"
+chaos on response Produce chance 100% once reset node on guests
+always acked-records-kept
+end at 5s
+"""
+
+BROADCAST = """p = Producer(BROKER | {%s})
+for partition in range(3):
+    p.produce("control", "reload", partition=partition); %s
+p.flush()"""
+
+
+@pytest.mark.parametrize(("settings", "pause"), [
+    pytest.param('"enable.idempotence": True', "pass", marks=pytest.mark.quick),
+    ('"enable.idempotence": True', "time.sleep(0.02)"),
+    ('"retries": 0', "p.flush(); time.sleep(0.5)")])
+def test_a_record_for_every_partition_is_no_duplicate(shop, settings, pause):
+    (shop.folder / "all.py").write_text(PRELUDE + BROADCAST % (settings, pause))
+
+    report_of(shop, BROADCASTER)
+
+
+def test_a_retry_of_a_record_for_every_partition_can_be_a_duplicate(shop):
+    (shop.folder / "all.py").write_text(PRELUDE + BROADCAST % ("", "pass"))
+
+    assert re.search(r"stored at (control-.) offset 0 and again at \1 offset 1",
+                     report_of(shop, BROADCASTER, code=1)["verdict"])
+
+
+def test_a_retry_in_another_partition_is_a_duplicate(shop):
+    (shop.folder / "all.py").write_text(PRELUDE + """p = Producer(BROKER | {"retries": 0})
+errors = []
+for partition in range(3):
+    p.produce("control", "reload", partition=partition, on_delivery=lambda error, _: errors.append(error))
+    p.flush(); time.sleep(0.5)
+    if not errors[-1]: break""")
+
+    assert "at control-0 offset 0 and again at control-1" in report_of(shop, BROADCASTER, code=1)["verdict"]
+
+
+def test_a_program_that_needs_restarts_gets_them_without_faults_too(shop):
+    assert "no failure" in shop("sim test --restart --seeds=3", "--service=sleep 2; touch db; exec sleep 9999",
+                                "--service=test -e db && touch api && exec sleep 9999",
+                                "--", "test -e api && exec python3 till.py")
+
+
+def restarted(command, policy):
+    return f'cluster brokers 1\nguest app "{command}" {policy}\nat 1s crash app\nend at 4s\n'
+
+
+LOCKED = "test -e lock && echo locked && %s exit 1; : >lock; exec sleep 9999"
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("wait", "policy"), [
+    ("", "retries 1s"), ("", "retries 10ms drain 10min"), ("", "restarts 1s drain 1s"), ("", "retries 1s service"),
+    ("sleep 15 &&", "retries 1s"), ("sleep 70 &&", "retries 1s drain 10min")])
+def test_a_crash_loop_fails_after_a_few_starts(shop, wait, policy):
+    verdict = report_of(shop, restarted(LOCKED % wait, policy), code=1)["verdict"]
+
+    assert int(re.search(r"after (\d+) failures in a row.* app exited with 1: locked", verdict)[1]) < 20
+
+
+@pytest.mark.parametrize("policy", ["retries 1s", "retries 1s drain 5s"])
+def test_a_program_that_fails_until_its_lock_expires_gets_time_for_its_work(shop, policy):
+    command = ("test -e lock || { date +%s >lock; sleep 9999; }; "
+               "test $(date +%s) -gt $(($(cat lock) + 50)) && sleep 8 && touch done")
+
+    report_of(shop, restarted(command, policy).replace("at 1s", 'guest audit "test -e done" last\nat 1s'))
+
+
+def test_a_program_that_fails_after_each_commit_is_in_no_crash_loop(shop):
+    (shop.folder / "single.py").write_text(PRELUDE + """c = reader(); c.assign([TopicPartition("orders", 0)])
+message = next(messages(c)); time.sleep(20); c.commit(message, asynchronous=False)
+raise SystemExit(message.offset() < 5)""")
+
+    report_of(shop, 'cluster brokers 1\ntopic orders\nguest till "python3 till.py"\n'
+                    'guest single "python3 single.py" retries 1s\nend at 4s\n')
+
+
+def test_a_search_finds_a_crash_loop(shop):
+    (shop.folder / "start.sh").write_text("test -e lock && echo locked && exit 1; : >lock; python3 till.py && rm lock")
+
+    assert "start exited with 1: locked" in shop("sim test --restart --shrink-seconds=0 -- sh start.sh", code=1)
+
+
 def test_a_reader_that_starts_again_at_the_end_has_time_to_recover(shop):
     (shop.folder / "spool.py").write_text(PRELUDE + """import os
 if os.path.exists("spool"):
