@@ -201,7 +201,7 @@ show() {
     note "export PATH=\"$(readlink -f "$bin"):\$PATH\""
     try "glasslog-gui --lesson leader-crash" "the crash of step 2, as a lesson"
     try "glasslog-gui --workshop" "build a cluster, and switch its brokers off"
-    try "glasslog broker --data /tmp/glasslog" "one broker for Kafka clients"
+    try "glasslog broker --data kafka-data" "one broker for Kafka clients"
     try "glasslog up --nodes 3" "a cluster of three"
     try "./run build" "faster programs, after a much longer build"
     note "README.md continues with these, and with the replay of a failure."

@@ -222,9 +222,9 @@ void add_dump_command(CLI::App& app, Action& action) {
                       "Print the records of each batch");
     command->footer(
         "Examples:\n"
-        "  glasslog dump /tmp/glasslog/orders-0\n"
-        "  glasslog dump --records /tmp/glasslog/orders-0/00000000000000000000.log\n"
-        "  glasslog dump /tmp/glasslog/__cluster_metadata-0\n"
+        "  glasslog dump kafka-data/orders-0\n"
+        "  glasslog dump --records kafka-data/orders-0/00000000000000000000.log\n"
+        "  glasslog dump kafka-data/__cluster_metadata-0\n"
         "Exit codes: 0 no damage found, 1 a file is damaged or unreadable, 2 no such file.");
     command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }

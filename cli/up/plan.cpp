@@ -2,8 +2,12 @@
 
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/config.hpp"
+#include "core/config/settings/groups.hpp"
+#include "core/config/settings/logs.hpp"
 #include "core/config/settings/node.hpp"
+#include "core/config/settings/share_groups.hpp"
 #include "core/config/settings/tiered_storage.hpp"
+#include "core/config/settings/transactions.hpp"
 #include "core/zookeeper/server/config.hpp"
 
 #include <fmt/format.h>
@@ -18,6 +22,7 @@ constexpr const char* host = "127.0.0.1";
 constexpr const char* broker_listener = "PLAINTEXT";
 
 constexpr std::int32_t controller_port_distance = 1000;  // also the maximum number of nodes
+constexpr std::int64_t internal_replica_count = 3;
 constexpr std::string_view directory_prefix = "node.";
 constexpr std::string_view directory_suffix = ".directory.id";
 constexpr std::string_view node_count_key = "zookeeper.mode.nodes";
@@ -68,6 +73,11 @@ std::string list_of(const ClusterPlan& plan, Member member) {
     return fmt::format("{}", fmt::join(texts, ","));
 }
 
+std::int64_t broker_count_of(const ClusterPlan& plan) {
+    return std::ranges::count_if(plan.nodes,
+                                 [](const NodePlan& one) { return one.broker.has_value(); });
+}
+
 InputError contradiction(const std::string& directory,
                          const std::string& flag,
                          const std::string& what) {
@@ -77,37 +87,15 @@ InputError contradiction(const std::string& directory,
             "to create another cluster, choose another directory with --data"};
 }
 
-// Kafka's defaults are one replica for topics of users, and three for internal topics, which need
-// three brokers.
-std::string replication_text(std::int64_t broker_count) {
-    const auto copies = std::min<std::int64_t>(broker_count, 3);
-    const auto least = copies == 3 ? 2 : 1;
-    return fmt::format(
-        "default.replication.factor={0}\n"
-        "min.insync.replicas={1}\n"
-        "offsets.topic.replication.factor={0}\n"
-        "transaction.state.log.replication.factor={0}\n"
-        "transaction.state.log.min.isr={1}\n"
-        "share.coordinator.state.topic.replication.factor={0}\n"
-        "share.coordinator.state.topic.min.isr={1}\n",
-        copies,
-        least);
-}
-
 // The intervals are shorter than Kafka's, so that a class sees segments move within seconds.
-std::string tiered_text(const ClusterPlan& plan, std::int64_t broker_count) {
-    const auto copies = std::min<std::int64_t>(broker_count, 3);
+std::string tiered_text(const ClusterPlan& plan) {
     return fmt::format(
         "remote.log.storage.system.enable=true\n"
         "rsm.config.dir={}\n"
         "rlmm.config.remote.log.metadata.topic.num.partitions=3\n"
-        "rlmm.config.remote.log.metadata.topic.replication.factor={}\n"
-        "rlmm.config.remote.log.metadata.topic.min.isr={}\n"
         "remote.log.manager.task.interval.ms=1000\n"
         "log.retention.check.interval.ms=1000\n",
-        with_doubled_backslashes(plan.store_directory()),
-        copies,
-        copies == 3 ? 2 : 1);
+        with_doubled_backslashes(plan.store_directory()));
 }
 
 std::string heading(const ClusterPlan& plan, const NodePlan& node) {
@@ -207,7 +195,7 @@ std::string NodePlan::roles() const {
 
 Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish) {
     TRY(check_roles(wish));
-    ClusterPlan plan{.directory = wish.directory, .nodes = {}};
+    ClusterPlan plan{.directory = wish.directory, .nodes = {}, .is_temporary = wish.is_temporary};
     const std::int32_t brokers = wish.brokers.value_or(wish.nodes.value_or(default_node_count));
     if (wish.zones.value_or(0) > brokers) {
         return Unexpected{InputError{"--zones",
@@ -241,11 +229,23 @@ std::string properties_text(const ClusterPlan& plan, const NodePlan& node) {
     text += plan.has_zookeeper() ? zookeeper_mode_text(plan, node) : kraft_text(plan, node);
     if (!node.rack.empty()) text += fmt::format("broker.rack={}\n", node.rack);
     text += fmt::format("log.dirs={}\n", with_doubled_backslashes(node.data));
-    const auto broker_count = std::ranges::count_if(plan.nodes, [](const NodePlan& one) {
-        return one.broker.has_value();
-    });
-    text += replication_text(broker_count);
-    return node.is_tiered ? text + tiered_text(plan, broker_count) : text;
+    if (plan.is_temporary) text += fmt::format("{}=false\n", settings::glasslog_durable_acks.key);
+    return node.is_tiered ? text + tiered_text(plan) : text;
+}
+
+std::map<std::string, std::string> settings_for_few_brokers(const ClusterPlan& plan) {
+    if (broker_count_of(plan) >= internal_replica_count) return {};
+    const std::string count = std::to_string(broker_count_of(plan));
+    std::map<std::string, std::string> needed{
+        {settings::offsets_topic_replication_factor.key, count},
+        {settings::transaction_state_log_replication_factor.key, count},
+        {settings::transaction_state_log_min_isr.key, "1"},
+        {settings::share_coordinator_state_topic_replication_factor.key, count},
+        {settings::share_coordinator_state_topic_min_isr.key, "1"}};
+    if (std::ranges::none_of(plan.nodes, &NodePlan::is_tiered)) return needed;
+    needed[settings::remote_log_metadata_topic_replication_factor.key] = count;
+    needed[settings::remote_log_metadata_topic_min_isr.key] = "1";
+    return needed;
 }
 
 Expected<NodePlan, InputError> read_node(std::string_view text,

@@ -58,6 +58,7 @@ struct NodePlan {
 struct ClusterPlan {
     std::string directory;
     std::vector<NodePlan> nodes;  // by id
+    bool is_temporary = false;    // its data is deleted at the end
 
     bool has_zookeeper() const;
 
@@ -75,6 +76,7 @@ struct PlanWish {
     std::optional<std::int32_t> zones;  // racks zone-1 to zone-N, which the brokers use in turn
     std::optional<std::int32_t> zookeeper_servers;
     bool is_tiered = false;
+    bool is_temporary = false;
 };
 
 inline constexpr std::string_view controller_listener_name = "CONTROLLER";
@@ -86,9 +88,12 @@ inline constexpr std::int32_t default_node_count = 3;
 // 65535; only one of controllers and brokers; more zones than brokers.
 Expected<ClusterPlan, InputError> new_plan(const PlanWish& wish);
 
-// The text of the config_file() of one node. With three brokers or more, topics have three
-// replicas by default, and an acknowledged record is on at least two of them.
+// The text of the config_file() of one node. It leaves the numbers of replicas to the defaults,
+// which follow the number of brokers.
 std::string properties_text(const ClusterPlan& plan, const NodePlan& node);
+
+// What the nodes need with glasslog.defaults=kafka, whose internal topics wait for three brokers.
+std::map<std::string, std::string> settings_for_few_brokers(const ClusterPlan& plan);
 
 // Parses server.properties. where: its path, for errors. directory: DIR/node-N.
 Expected<NodePlan, InputError> read_node(std::string_view text,

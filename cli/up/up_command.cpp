@@ -2,16 +2,20 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/messages.hpp"
+#include "cli/common/state_directory.hpp"
 #include "cli/sim/explore/commands.hpp"
 #include "cli/up/commands.hpp"
 #include "cli/up/run.hpp"
+#include "core/broker/config/config.hpp"
+#include "core/config/defaults.hpp"
 #include "core/config/settings/node.hpp"
-#include "core/os/disk/directory_work.hpp"
+#include "core/os/disk/locks.hpp"
 #include "core/os/network/listening_sockets.hpp"
 #include "core/os/os_node.hpp"
 #include "core/os/process.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <memory>
 #include <optional>
@@ -26,12 +30,11 @@ namespace {
 constexpr std::size_t descriptors_needed = 256;  // for each node, and for this process
 
 struct UpFlags {
-    PlanWish wish{.directory = "/tmp/glasslog-cluster"};
+    PlanWish wish;
     std::int64_t reactors = 0;  // 0: from the configuration files
     std::vector<std::string> properties;
     bool has_trace = false;
     bool is_json = false;
-    bool is_temporary = false;
     std::int64_t start_timeout_s = 60;
     std::int64_t stop_timeout_s = 15;
     std::string program;
@@ -48,25 +51,44 @@ struct UpFlags {
 
 constexpr const char* up_examples =
     "Examples:\n"
-    "  glasslog up --nodes 3 --data /tmp/cluster\n"
-    "  glasslog up --nodes 6 --zones 3 --data /tmp/zones\n"
-    "  glasslog up --controllers 3 --brokers 2 --data /tmp/cluster --trace\n"
-    "  glasslog up --zookeeper 3 --data /tmp/zk   three ZooKeeper servers, three brokers\n"
+    "  glasslog up --nodes 3\n"
+    "  glasslog up                                starts the existing cluster again\n"
+    "  glasslog up --nodes 6 --zones 3 --data zones\n"
+    "  glasslog up --controllers 3 --brokers 2 --data cluster --trace\n"
+    "  glasslog up --zookeeper 3 --data zk        three ZooKeeper servers, three brokers\n"
     "  glasslog up --zookeeper 3 --brokers 0      an ensemble alone\n"
-    "  glasslog up --data /tmp/cluster            starts the existing cluster again\n"
     "  glasslog up --temporary                    free ports, and nothing is left behind\n"
     "  glasslog up --scenario my.scenario         plays its faults on real processes\n"
-    "From another terminal:\n"
-    "  glasslog up --status --data /tmp/cluster\n"
-    "  glasslog up --kill 2 --data /tmp/cluster\n"
-    "  glasslog up --restart 2 --data /tmp/cluster\n"
-    "  glasslog up --stop --data /tmp/cluster\n"
+    "From another terminal, with the same --data:\n"
+    "  glasslog up --status\n"
+    "  glasslog up --kill 2\n"
+    "  glasslog up --restart 2\n"
+    "  glasslog up --stop\n"
     "Node i listens for clients on PORT+i-1, and for the controller quorum on PORT+1000+i-1.\n"
     "ZooKeeper servers have the ids after the brokers; without --port, clients find them\n"
     "on the ports from 2181 on.\n"
     "A node that has ended stays down until you restart it.";
 
-Launch launch_of(const UpFlags& flags) {
+// Returns the settings that come before those of --set. They hold only for this start, so a
+// scenario does not leave Kafka's defaults in the files of the cluster.
+broker::Properties settings_of_start(const UpFlags& flags,
+                                     const ClusterPlan& plan,
+                                     const std::optional<LiveScenario>& live) {
+    broker::Properties own;
+    if (live) {
+        own[settings::glasslog_defaults.key] = "kafka";
+        for (const auto& [key, value] : live->scenario.broker_configs)
+            own[key] = value;
+    }
+    auto all =
+        broker::parse_properties(fmt::format("{}", fmt::join(flags.properties, "\n")), "--set");
+    if (!all) return own;  // The nodes report the error.
+    all->insert(own.begin(), own.end());
+    if (!config::has_safe_defaults(*all)) own.merge(settings_for_few_brokers(plan));
+    return own;
+}
+
+Launch launch_of(const UpFlags& flags, const broker::Properties& first_settings) {
     Launch launch{.program = flags.program, .arguments = {}, .has_trace = flags.has_trace};
     // The program file may be replaced before a restart; this link still refers to the old one.
     if (launch.program.empty()) launch.program = "/proc/self/exe";
@@ -74,6 +96,8 @@ Launch launch_of(const UpFlags& flags) {
         launch.arguments.emplace_back("--reactors");
         launch.arguments.push_back(fmt::format("{}", flags.reactors));
     }
+    for (const auto& [key, value] : first_settings)
+        launch.arguments.insert(launch.arguments.end(), {"--set", key + "=" + value});
     for (const std::string& property : flags.properties) {
         launch.arguments.emplace_back("--set");
         launch.arguments.push_back(property);
@@ -112,6 +136,10 @@ Expected<void, InputError> check_machine(const ClusterPlan& plan) {
             auto one = sockets.open(ReactorId(0), *endpoint);
             if (!one) return Unexpected{unavailable(node, *endpoint, one.error())};
             opened.push_back(std::move(*one));
+        }
+        for (const std::string& directory : {node.data, node.data + "/glasslog"}) {
+            if (const auto unlocked = os::check_unlocked(directory); !unlocked)
+                return Unexpected{InputError{"--data", unlocked.error().text(), {}, {}}};
         }
     }
     return {};
@@ -152,6 +180,8 @@ ExitCode run_cluster(UpFlags flags) {
         return complain("up", "--seed: needs --scenario");
     }
     const std::string& directory = flags.wish.directory;
+    if (const auto unlocked = os::check_unlocked(directory); !unlocked)
+        return complain("up", InputError{"--data", unlocked.error().text(), {}, {}});
     if (const auto made = create_directory(directory); !made) return complain("up", made.error());
     const auto lock = os::lock_file(lock_path(directory));
     if (!lock) return refuse_second(directory, lock.error());
@@ -167,13 +197,14 @@ ExitCode run_cluster(UpFlags flags) {
             node,
             directory);
     }
+    Launch launch = launch_of(flags, settings_of_start(flags, cluster->plan, scenario));
     UpRun run(*cluster,
-              {.launch = launch_of(flags),
+              {.launch = std::move(launch),
                .form = UpScreen::form_for(flags.is_json),
                .start_limit = Duration::seconds(flags.start_timeout_s),
                .stop_limit = Duration::seconds(flags.stop_timeout_s),
                .scenario = std::move(scenario),
-               .is_temporary = flags.is_temporary});
+               .is_temporary = flags.wish.is_temporary});
     return run.run();
 }
 
@@ -226,12 +257,17 @@ std::optional<UpOrder> order_of(const UpFlags& flags) {
 }
 
 ExitCode run(UpFlags flags) {
+    if (flags.wish.directory.empty() && !flags.wish.is_temporary) {
+        const auto usual = state_directory("cluster");
+        if (!usual) return complain("up", usual.error());
+        flags.wish.directory = *usual;
+    }
     flags.wish.directory = os::absolute_path(flags.wish.directory);
     const auto order = order_of(flags);
-    if (order && flags.is_temporary)
+    if (order && flags.wish.is_temporary)
         return complain("up", "--temporary starts a cluster; to control one, name it with --data");
     if (order) return carry_out(*order);
-    return flags.is_temporary ? run_temporary(flags) : run_cluster(flags);
+    return flags.wish.is_temporary ? run_temporary(flags) : run_cluster(flags);
 }
 
 void add_node_flags(CLI::App& command, UpFlags& flags) {
@@ -290,11 +326,13 @@ void add_node_flags(CLI::App& command, UpFlags& flags) {
 }
 
 void add_start_flags(CLI::App& command, UpFlags& flags) {
-    command.add_option("--data DIR", flags.wish.directory, "Directory of the cluster")
-        ->capture_default_str();
+    command.add_option("--data DIR",
+                       flags.wish.directory,
+                       "Directory of the cluster (default: $XDG_STATE_HOME/glasslog/cluster, which "
+                       "is usually in ~/.local/state)");
     command
         .add_flag("--temporary",
-                  flags.is_temporary,
+                  flags.wish.is_temporary,
                   "Use a new directory and the next free ports; when the standard input ends, or "
                   "at Ctrl-C, kill the nodes and delete the directory")
         ->excludes("--data");

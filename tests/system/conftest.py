@@ -104,6 +104,12 @@ def pytest_runtest_makereport(item):
     return report
 
 
+@pytest.fixture(scope="session", autouse=True)
+def state_home_of_tests(tmp_path_factory):
+    """Keeps the data of commands that name no directory out of the user's home."""
+    os.environ["XDG_STATE_HOME"] = str(tmp_path_factory.mktemp("state"))
+
+
 @pytest.fixture(scope="session")
 def options(pytestconfig):
     """The options of the command line."""

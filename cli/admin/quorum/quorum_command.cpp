@@ -4,6 +4,7 @@
 #include "cli/admin/quorum/describe_text.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/session.hpp"
+#include "cli/common/state_directory.hpp"
 #include "core/broker/config/config.hpp"
 #include "core/client/admin/quorum.hpp"
 #include "core/config/settings/node.hpp"
@@ -224,6 +225,7 @@ Expected<NewVoter, InputError> voter_from_config(const std::string& file) {
     const auto text = os::read_file(file, 1 << 20);
     if (!text) return Unexpected{unreadable(text.error(), "a controller's server.properties")};
     auto properties = TRY(broker::parse_properties(as_text(text->view()), file));
+    TRY(expand_state_home(properties));
     const auto metadata_directory = properties.find(settings::metadata_log_dir.key);
     const std::string named =
         metadata_directory == properties.end() ? std::string() : metadata_directory->second;
@@ -496,7 +498,7 @@ void add_add(CLI::App& quorum, const std::shared_ptr<QuorumFlags>& flags, Action
     add_quorum_flags(*command, *flags);
     command->footer(
         "Examples:\n"
-        "  glasslog quorum add --config /tmp/cluster/node-4/server.properties\n"
+        "  glasslog quorum add --config cluster/node-4/server.properties\n"
         "  glasslog quorum add 4 --directory-id JEXY6aqzQY-32P5TStzaFg \\\n"
         "      --endpoint CONTROLLER://127.0.0.1:10095 --bootstrap-controller 127.0.0.1:10092");
     command->callback([flags, &action] { action = [flags] { return add(*flags); }; });
@@ -565,7 +567,7 @@ void add_quorum_command(CLI::App& app, Action& action) {
     quorum->footer(
         "Examples:\n"
         "  glasslog quorum describe\n"
-        "  glasslog quorum add --config /tmp/cluster/node-4/server.properties\n"
+        "  glasslog quorum add --config cluster/node-4/server.properties\n"
         "  glasslog quorum remove 3");
     auto flags = std::make_shared<QuorumFlags>();
     add_describe(*quorum, flags, action);

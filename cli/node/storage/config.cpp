@@ -1,5 +1,6 @@
 #include "cli/node/storage/config.hpp"
 
+#include "cli/common/state_directory.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/broker/config/values.hpp"
 #include "core/config/settings/node.hpp"
@@ -72,7 +73,9 @@ Expected<StorageConfig, InputError> storage_config_from(const broker::Properties
                                      "log.dirs=DIRECTORY; separate several by commas",
                                      {}}};
     }
-    const broker::Config node = TRY(broker::config_from(properties, where, "localhost"));
+    broker::Properties expanded = properties;
+    TRY(expand_state_home(expanded));
+    const broker::Config node = TRY(broker::config_from(std::move(expanded), where, "localhost"));
     StorageConfig config{.node = node.node_id,
                          .is_controller = node.roles.is_controller,
                          .data = node.further_log_directories,

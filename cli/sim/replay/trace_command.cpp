@@ -341,7 +341,7 @@ void add_show(CLI::App& trace, const SharedTraceFlags& flags, Action& action) {
         "Examples:\n"
         "  glasslog sim trace show run.trace --from 2s --to 2.5s\n"
         "  glasslog sim trace show run.trace --kind batch_appended --partition orders-0\n"
-        "  glasslog sim trace show /tmp/cluster --kind quorum_role_changed\n"
+        "  glasslog sim trace show cluster --kind quorum_role_changed\n"
         "  glasslog sim trace show node-1/trace node-2/trace");
     command->callback([flags, &action] { action = [flags] { return show(*flags); }; });
 }
@@ -392,8 +392,8 @@ void add_import(CLI::App& trace, const SharedTraceFlags& flags, Action& action) 
         add_reader(trace, "import", "Draft a scenario from the traces of a real cluster", *flags);
     command->footer(
         "Example:\n"
-        "  glasslog up --trace --data /tmp/cluster\n"
-        "  glasslog sim trace import /tmp/cluster >my.scenario");
+        "  glasslog up --trace --data cluster\n"
+        "  glasslog sim trace import cluster >my.scenario");
     command->callback([flags, &action] { action = [flags] { return import_scenario(*flags); }; });
 }
 
@@ -405,7 +405,7 @@ void add_trace_command(CLI::App& sim, Action& action, const sim::Extensions& ext
     trace->footer(
         "Examples:\n"
         "  glasslog sim trace show run.trace --kind batch_appended\n"
-        "  glasslog sim trace show /tmp/cluster     all nodes of glasslog up --trace, joined\n"
+        "  glasslog sim trace show cluster          all nodes of glasslog up --trace, joined\n"
         "  glasslog sim trace why run.trace 1234\n"
         "  glasslog sim trace diff a.trace b.trace\n"
         "Exit codes: 0 success, 1 the file is damaged (events before the damage are shown),\n"

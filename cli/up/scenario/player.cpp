@@ -59,10 +59,7 @@ std::vector<std::string> ScenarioPlayer::arguments_of(const NodePlan& node) cons
         listeners.push_back(
             fmt::format("{}://{}", controller_listener_name, hidden(*node.controller).text()));
     }
-    std::vector<std::string> words{"--set", fmt::format("listeners={}", fmt::join(listeners, ","))};
-    for (const auto& [key, value] : live_.scenario.broker_configs)
-        words.insert(words.end(), {"--set", key + "=" + value});
-    return words;
+    return {"--set", fmt::format("listeners={}", fmt::join(listeners, ","))};
 }
 
 // --- topics and their leaders

@@ -95,16 +95,15 @@ TEST(UpPlanTest, KeepsABackslashInTheDataDirectory) {
     EXPECT_EQ(read->data, plan.nodes[0].data);
 }
 
-TEST(UpPlanTest, TopicsHaveUpToThreeReplicas) {
-    const auto text = [](std::int32_t nodes) {
-        const ClusterPlan plan = plan_of({.nodes = nodes});
-        return properties_text(plan, plan.nodes[0]);
-    };
+TEST(UpPlanTest, WritesNothingThatHidesASafeDefault) {
+    for (const std::int32_t nodes : {1, 2, 5}) {
+        const ClusterPlan plan = plan_of({.nodes = nodes, .is_tiered = true});
 
-    EXPECT_THAT(text(1), HasSubstr("default.replication.factor=1\nmin.insync.replicas=1\n"));
-    EXPECT_THAT(text(1), HasSubstr("offsets.topic.replication.factor=1\n"));
-    EXPECT_THAT(text(2), HasSubstr("default.replication.factor=2\nmin.insync.replicas=1\n"));
-    EXPECT_THAT(text(5), HasSubstr("default.replication.factor=3\nmin.insync.replicas=2\n"));
+        const std::string text = properties_text(plan, plan.nodes[0]);
+
+        for (const char* key : {"replication.factor", "min.insync", "min.isr", "durable", "flush"})
+            EXPECT_THAT(text, testing::Not(HasSubstr(key))) << nodes;
+    }
 }
 
 TEST(UpPlanTest, SpreadsBrokersOverZones) {

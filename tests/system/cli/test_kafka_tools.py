@@ -171,7 +171,8 @@ def test_a_consumer_leaves_when_both_its_outputs_are_closed(tool, by_name):
 def test_the_sample_settings_serve_groups_and_transactions(terminal, spawn, sample, quorum):
     ports, file = {"9092": free_port(), "9093": free_port()}, terminal.folder / "server.properties"
     text = (ROOT / f"cmake/release/config/{sample}.properties").read_text()
-    file.write_text(re.sub("909[23]", lambda port: str(ports[port[0]]), text).replace("/tmp", str(terminal.folder)))
+    text = text.replace("${XDG_STATE_HOME}", str(terminal.folder))
+    file.write_text(re.sub("909[23]", lambda port: str(ports[port[0]]), text))
     terminal(f"kafka-storage format {quorum} -t NqnEdODVKkiLTfJvqd1uqQ== -c", file)
 
     assert any("RUNNING" in line for line in spawn("kafka-server-start", file, stderr=subprocess.DEVNULL).stdout)

@@ -6,7 +6,8 @@
     ```bash    is not run, because it needs something that a test does not have.
 
 Blocks of source code must be part of an example. Blocks that install packages, or need them, run
-only with --long. The shell works in a copy of the examples, with its own /tmp and free ports.
+only with --long. The shell works in a copy of the examples, with its own /tmp, ~/.local/state and
+free ports.
 """
 import contextlib
 import os
@@ -101,7 +102,7 @@ class Reader:
     def moved(self, text):
         """The text with this reader's port and temporary directory."""
         text = text.replace("127.0.0.1:9092", f"127.0.0.1:{self.port}")
-        return text.replace("/tmp/", f"{self.folder}/")
+        return text.replace("~/.local/state/", "/tmp/").replace("/tmp/", f"{self.folder}/")
 
     @contextlib.contextmanager
     def shell(self, script, **streams):
