@@ -37,6 +37,12 @@ def test_a_node_without_an_authorizer_does_not_start_with_acls(cluster, terminal
     assert "payroll" in anybody("topic list")
 
 
+def test_an_empty_variable_of_the_image_writes_the_key_empty(terminal):
+    settings = terminal.stdout("container --print", env={"KAFKA_AUTHORIZER_CLASS_NAME": ""})
+
+    assert f"{KEY}=" in settings.splitlines()
+
+
 def test_acls_that_were_removed_stop_nobody(cluster, terminal):
     node = cluster(config=AUTHORIZER)
     anybody = terminal.at(node.address)

@@ -3,6 +3,7 @@ import os
 
 import pytest
 
+from harness.ports import free_address
 from harness.secured import write
 from harness.zookeeper.client import BAD_VERSION, Client, get_children, set_data
 from harness.zookeeper.zookeeper_server import JAAS, Server
@@ -119,3 +120,17 @@ def test_a_broker_does_not_start_without_the_login_that_it_was_given(cluster, te
     assert "no users for SASL" in refusal(cluster(kind=Server), login(terminal))
     assert "needs a login" in refusal(server, login(terminal, more="-Dzookeeper.sasl.client=false"), 2,
                                       **{"zookeeper.set.acl": "true"})
+
+
+def test_the_variables_of_bitnami_give_the_login(cluster, terminal):
+    server = server_with_user(cluster, terminal)
+    address = free_address()
+
+    container = terminal.of("env").start(
+        f"TMPDIR={terminal.folder} KAFKA_CFG_LOG_DIRS=data KAFKA_CFG_ZOOKEEPER_CONNECT={server.address} "
+        f"KAFKA_CFG_LISTENERS=PLAINTEXT://{address} KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://{address} "
+        "KAFKA_ZOOKEEPER_PROTOCOL=SASL KAFKA_ZOOKEEPER_USER=bob KAFKA_ZOOKEEPER_PASSWORD=bobs-word",
+        terminal.program, "container")
+
+    container.wait_for("listening on")
+    assert open_znodes(server, "") == ["/consumers"]
