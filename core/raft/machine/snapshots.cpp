@@ -48,7 +48,8 @@ void Stepper::handle_request(RequestToken token, const FetchSnapshotRequest& req
     if (request.position < 0) return refuse(WireError::position_out_of_range);
     // For check quorum, fetching a snapshot counts like fetching records.
     for (Progress& voter : state_.leading.voters) {
-        if (voter.key != request.replica) continue;
+        if (voter.key.id != request.replica.id || !state_.voters().contains(request.replica))
+            continue;
         voter.last_fetch = now_;
         voter.has_fetched = true;
     }
