@@ -259,6 +259,23 @@ TEST_F(ClusterOfThree, ANewIncarnationCanReplaceAFencedOne) {
     EXPECT_EQ(lab_.enroll(lab_.registration(1, 99)).error_code, WireError::none);
 }
 
+TEST_F(ClusterOfThree, AnEmptyProcessAtItsAddressFencesABrokerThatIsNotConnected) {
+    auto emptied = lab_.registration(1, 99);
+    emptied.log_dirs = {Uuid{7, 777}};
+    auto elsewhere = emptied;
+    elsewhere.listeners.at(0).host = "elsewhere";
+    lab_.enroll(emptied);
+    lab_.fail_over();
+    lab_.enroll(elsewhere);
+    ASSERT_EQ(lab_.partition("t").leader, one);
+
+    EXPECT_EQ(lab_.enroll(emptied).error_code, WireError::duplicate_broker_registration);
+
+    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.enroll(emptied).error_code, WireError::duplicate_broker_registration);
+    EXPECT_FALSE(lab_.beat(1).is_fenced);
+}
+
 TEST_F(ClusterOfThree, AControlledShutdownMovesLeadersFirst) {
     auto bye = lab_.heartbeat(1);
     bye.want_shut_down = true;
