@@ -285,6 +285,14 @@ void add_raft_flags(CLI::App& command, DirectFlags& flags) {
     command.add_flag("--led",
                      flags.exhaustive.begins_led,
                      "With --exhaustive: start with an elected leader");
+    command
+        .add_option("--emptied N",
+                    flags.exhaustive.emptied_max,
+                    "With --exhaustive: directories that are emptied in a run")
+        ->check(CLI::Range(0, 9));
+    command.add_flag("--coarse",
+                     flags.exhaustive.is_coarse,
+                     "With --exhaustive: a request, its response and their syncs are one step");
     command.add_option("--depth N", flags.exhaustive.depth, "With --exhaustive: commands in a run")
         ->capture_default_str()
         ->check(CLI::Range(1, 1'000));

@@ -4,6 +4,7 @@
 #include "core/config/settings/connections.hpp"
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/zookeeper_mode.hpp"
+#include "core/raft/driver/inquiry_text.hpp"
 #include "core/trace/log.hpp"
 
 #include <fmt/format.h>
@@ -49,6 +50,8 @@ std::string election_text(const Config& config, const raft::State* quorum) {
 }
 
 std::string controller_text(const Config& config, const raft::State* quorum) {
+    if (quorum != nullptr && quorum->inquiry && quorum->inquiry->has_found_cluster())
+        return raft::inquiry_text(*quorum->inquiry, config.quorum.listener_name);
     if (quorum == nullptr || quorum->leader == no_node) return election_text(config, quorum);
     const std::string leader = node_text(config, quorum->leader, quorum->leader_endpoints);
     if (quorum->has_live_leader())

@@ -4,6 +4,7 @@
 // KIP-595, KIP-630. core/raft/wire converts them to Kafka's messages.
 
 #include "core/log/epoch_cache.hpp"
+#include "core/raft/machine/quorum.hpp"
 #include "core/raft/types.hpp"
 
 #include <cstdint>
@@ -72,7 +73,19 @@ struct FetchRequest {
     Offset high_watermark = Offset(INT64_MAX);  // the replica's (KIP-1166); max if not sent
     Duration max_wait;
 
+    // Asks for a Report. No node leads epoch 0, so Kafka answers with an error and its View.
+    bool is_inquiry() const { return epoch == LeaderEpoch(0) && replica.id == no_node; }
+
     friend bool operator==(const FetchRequest&, const FetchRequest&) = default;
+};
+
+// What a node tells another that has an empty directory, in addition to its View.
+struct Report {
+    NodeId from;
+    LogTail tail;                  // durable; includes the records that the node has lost
+    std::vector<VoterSet> voters;  // the newest last; also the former, unless that is committed
+
+    friend bool operator==(const Report&, const Report&) = default;
 };
 
 // At most one of diverging, snapshot and batches is set. high_watermark: no_offset when unknown.
@@ -84,6 +97,7 @@ struct FetchResponse {
     std::optional<log::EpochEnd> diverging;
     std::optional<SnapshotId> snapshot;
     std::vector<Batch> batches;
+    std::optional<Report> report = {};  // with an error, in response to an inquiry
 
     friend bool operator==(const FetchResponse&, const FetchResponse&) = default;
 };

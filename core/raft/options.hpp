@@ -49,7 +49,7 @@ struct Options {
 // The end of a lost tail whose length nobody knows.
 inline constexpr Offset unknown_end{INT64_MAX};
 
-// Damage has taken records that this node had synced, and perhaps acknowledged.
+// Damage, or an emptied directory, has taken records that this node may have acknowledged.
 struct Loss {
     LogTail tail;  // the log was at most this up to date
     // The other voter, if the quorum has had exactly two since a committed record.
@@ -70,6 +70,7 @@ struct Opened {
     std::optional<SnapshotId> snapshot;  // the newest
     std::vector<VotersAt> voters;
     std::optional<Loss> loss = {};
+    bool is_empty = false;  // no epoch and no record: the node is new, or has forgotten everything
 };
 
 }  // namespace glasslog::raft

@@ -79,6 +79,12 @@ enum class LossRule : std::uint8_t {
     forgets,  // damaged-voter-votes: it goes on as if it had never had them
 };
 
+// What a voter does that starts with an empty directory.
+enum class EmptyRule : std::uint8_t {
+    asks_others,
+    takes_itself_for_new,  // empty-voter-votes
+};
+
 class VoteJudge;
 
 struct Rules {
@@ -95,6 +101,7 @@ struct Rules {
     RestartRule restart = RestartRule::resigned;
     FlushRule flush = FlushRule::before_acknowledging;
     LossRule loss = LossRule::remembers;
+    EmptyRule empty = EmptyRule::asks_others;
     VoteJudge* judge = nullptr;  // If it is set, it replaces `vote_log`.
 };
 

@@ -136,6 +136,11 @@ constexpr Mistake mistakes_of_replication[]{
               "leader.",
      .plant = [](PlantedRules& r) {
          r.replication.uncompared = replication::UncomparedRule::kept; }},
+    {.name = "follower-misses-expired",
+     .about = "As in Apache Kafka, a follower that was away goes on behind tombstones and markers "
+              "that have expired, and keeps deleted values and aborted records.",
+     .source = "KIP-534",
+     .plant = [](PlantedRules& r) { r.replication.expiry = replication::ExpiryRule::goes_on; }},
 };
 
 constexpr Mistake mistakes_of_tiering[]{
@@ -260,6 +265,14 @@ constexpr Mistake mistakes_of_raft[]{
      .plant = [](PlantedRules& r) {
          r.quorum.loss = raft::LossRule::forgets;
          r.ensemble_quorum.loss = raft::LossRule::forgets; }},
+    {.name = "empty-voter-votes",
+     .about = "As in a static quorum of Apache Kafka, a voter with an empty directory votes as if "
+              "it were new.",
+     .source = "KIP-853",
+     .planted_in = in_scenarios | in_raft,
+     .plant = [](PlantedRules& r) {
+         r.quorum.empty = raft::EmptyRule::takes_itself_for_new;
+         r.ensemble_quorum.empty = raft::EmptyRule::takes_itself_for_new; }},
 };
 
 constexpr Mistake mistakes_of_controller[]{

@@ -191,7 +191,8 @@ void ReplicatedLog::Driver::serve_repair(const FetchRequest& request,
     const Uuid& meant = request.replica.directory;
     const bool may_speak =
         meant.is_zero() || meant == now.self.directory || now.role == Role::leader;
-    if (is_alive() && may_speak && !now.loss && !now.is_unreadable) {
+    const bool may_have_forgotten = now.loss || (now.inquiry && now.inquiry->has_found_cluster());
+    if (is_alive() && may_speak && !may_have_forgotten && !now.is_unreadable) {
         head.diverging = log::EpochEnd{now.last_epoch(), now.log_end};
         if (now.role == Role::leader) head.view = {now.epoch, now.leader, {}};
     }

@@ -2,6 +2,7 @@
 
 #include "core/base/clear_in_order.hpp"
 #include "core/base/overloaded.hpp"
+#include "core/raft/driver/inquiry_text.hpp"
 #include "core/raft/driver/log_batches.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/event.hpp"
@@ -208,6 +209,7 @@ void ReplicatedLog::Driver::step(Input input) {
         inputs_.pop_front();
         execute(step_machine(next.event), next);
         trace_state();
+        log_inquiry();
     }
     inputs_.clear();
     is_stepping_ = false;
@@ -280,6 +282,7 @@ void ReplicatedLog::Driver::write(const Effects& effects, const Input& input) {
     }
     for (const Append& append : effects.append)
         log_.append(bytes_of(append, input));
+    if (effects.save_debt) log_.save_debt(*effects.save_debt, state());
     log_.remember(state(), effects.save.has_value());
     if (effects.save) log_.save(*effects.save, state().voter_history.back());
 }
@@ -457,6 +460,20 @@ void ReplicatedLog::Driver::trace_state() {
     }
 }
 
+// Says whom the node waits for, once the others have had the time to answer, and when that changes.
+void ReplicatedLog::Driver::log_inquiry() {
+    const std::optional<Inquiry>& inquiry = state().inquiry;
+    if (inquiry && (inquiry->is_patient() || inquiry->is_complete())) return;
+    const bool is_known_cluster = inquiry && inquiry->has_found_cluster();
+    const std::string text = inquiry ? inquiry_text(*inquiry, context_.listener) : "";
+    if (std::exchange(traced_.inquiry, text) == text) return;
+    trace::log(runtime_.trace,
+               is_known_cluster ? trace::LogLevel::warning : trace::LogLevel::info,
+               "raft",
+               inquiry ? fmt::format("waiting for {}", text)
+                       : "the other voters have answered; this node joins the quorum");
+}
+
 void ReplicatedLog::Driver::trace_commit() {
     const Offset upto = raft_->state().high_watermark;
     if (upto == traced_.high_watermark) return;
@@ -479,6 +496,8 @@ std::optional<runtime::Endpoint> ReplicatedLog::Driver::endpoint_of(NodeId to) c
         endpoints = voter->endpoints;
     } else if (now.leading.change && now.leading.change->added.voter_id == to) {
         endpoints = now.leading.change->added.endpoints;
+    } else if (const Voter* reported = now.inquiry ? now.inquiry->find_voter(to) : nullptr) {
+        endpoints = reported->endpoints;
     }
     const Endpoint* at = choose_endpoint(endpoints, context_.listener);
     if (at == nullptr) return std::nullopt;

@@ -120,6 +120,7 @@ private:
     void snapshot_failed(SnapshotId id);
     void trace_state();
     void trace_commit();
+    void log_inquiry();
     void fail(IoError error);
     void finish_stop();
     void close();
@@ -218,6 +219,7 @@ private:
         NodeId voted = no_node;
         Offset high_watermark = no_offset;
         std::optional<VotersAt> voters;
+        std::string inquiry;
     };
 
     Traced traced_;

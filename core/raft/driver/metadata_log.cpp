@@ -115,12 +115,24 @@ void MetadataLog::save(const QuorumState& state, const VotersAt& voters) {
     files_.save_state(state, voters, count_save());
 }
 
+// The first voters may be outdated, so the next start must not conclude from them that this node is
+// one of two voters, or the only one.
+void MetadataLog::save_debt(LogTail debt, const State& state) {
+    if (has_failed_ || is_closing_) return;
+    has_debt_ = true;
+    QuorumMemory& memory = files_.memory();
+    memory.lost = debt;
+    memory.partner = no_node;
+    if (is_alone()) memory.voters = {no_offset, state.inquiry->voters().back(), dynamic_voters};
+    files_.save_state(state.saved, state.voter_history.back(), count_save());
+}
+
 // New voters are durable here before their record is acknowledged. Otherwise a node that loses the
 // record could take itself for one of two voters. During a loss, the machine has older voters than
 // the file.
 void MetadataLog::remember(const State& state, bool will_save) {
     if (has_failed_ || is_closing_) return;
-    if (std::exchange(has_loss_, state.loss.has_value()) && !state.loss)
+    if (std::exchange(has_loss_, state.loss.has_value()) && !state.loss && !has_debt_)
         storage::report_repair(runtime_.trace, path_, "the lost records were fetched again");
     high_watermark_ = std::max(high_watermark_, state.high_watermark);
     QuorumMemory& memory = files_.memory();

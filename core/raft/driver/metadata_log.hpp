@@ -102,6 +102,9 @@ public:
     void truncate(Offset end);
     void save(const QuorumState& state, const VotersAt& voters);
 
+    // Notes the loss with which the inquiry of `state` ends.
+    void save_debt(LogTail debt, const State& state);
+
     // Brings quorum-memory up to date. Called in every step, before its save() and its sync().
     void remember(const State& state, bool will_save);
 
@@ -210,6 +213,7 @@ private:
     UniqueFunction<void(IoError)> failed_;
     bool is_open_ = false;
     bool has_loss_ = false;  // the machine has a Loss
+    bool has_debt_ = false;  // that Loss is from an inquiry, so no damage was reported
     bool is_closing_ = false;
     bool has_failed_ = false;
 

@@ -448,6 +448,7 @@ void MetadataLog::finish_open() {
     found_.log_end = log_.log_end();
     found_.epochs = log_.epochs();
     found_.epochs.truncate_from_start(start_);
+    found_.is_empty = memory.state.epoch == LeaderEpoch(0) && found_.log_end == Offset(0);
     if (memory.lost) found_.loss = memory.loss_of(*memory.lost);
     log_.on_failure([this](IoError error) { fail(std::move(error)); });
     log_.on_damage([this] { damaged_(); });

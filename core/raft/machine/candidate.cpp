@@ -14,6 +14,10 @@ namespace glasslog::raft {
 void Stepper::handle_role_timeout() {
     CHECK(!is_leader(), "a leader has no election timeout");
     state_.role_deadline = Instant::never();
+    if (state_.inquiry) {
+        state_.inquiry->end_patience();
+        return conclude_inquiry();
+    }
     if (state_.role == Role::unattached && may_finish_removal()) return become_prospective();
     if (!state_.may_stand()) {
         // The leader does not respond: discover_leader() asks the other nodes.

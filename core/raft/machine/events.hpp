@@ -240,7 +240,8 @@ struct Effects {
     std::optional<Offset> truncate;  // keep only records below this offset
     std::vector<Append> append;
     std::optional<QuorumState> save;
-    bool sync = false;  // one sync for truncate, append and save
+    std::optional<LogTail> save_debt;  // the next start finds it as Opened::loss
+    bool sync = false;                 // one sync for truncate, append and both saves
     std::vector<Send> send_after_sync;
     std::vector<Reply> reply_after_sync;
     std::vector<Send> send;

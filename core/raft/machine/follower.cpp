@@ -11,6 +11,7 @@
 namespace glasslog::raft {
 
 void Stepper::handle_response(const Outstanding& sent, const FetchResponse& response) {
+    if (state_.inquiry) return take_answer(sent, response);
     const bool was_following = state_.role == Role::follower && sent.to == state_.leader;
     maybe_transition(response.view);
     await_leader_after_removal();

@@ -38,6 +38,9 @@ Broken check_role(const State& state) {
                         state.role == Role::leader;
     if (stands && (state.loss || state.is_unreadable))
         return "a node whose log is damaged stands for election or leads";
+    const bool is_untouched = state.role == Role::unattached && state.saved == QuorumState() &&
+                              state.log_end == Offset(0);
+    if (state.inquiry && !is_untouched) return "a node takes part before its inquiry has ended";
     switch (state.role) {
         case Role::leader:
             if (state.voted != state.self) return "a leader has not voted for itself";

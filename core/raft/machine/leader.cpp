@@ -148,6 +148,7 @@ std::optional<log::EpochEnd> Stepper::divergence(const FetchRequest& request) co
 }
 
 void Stepper::handle_request(RequestToken token, const FetchRequest& request) {
+    if (request.is_inquiry()) return send_report(token, request);
     const auto answer_at_once = [&](auto fill) {
         FetchResponse head = new_fetch_response();
         fill(head);

@@ -30,6 +30,7 @@ void Stepper::send_due_requests() {
         case Role::follower:
             return send_request_to_leader();
         case Role::unattached:
+            if (state_.inquiry) return send_inquiries();
             if (!state_.may_stand()) discover_leader();
             return;
     }

@@ -42,6 +42,14 @@ void open_quorum(State& state, const Options& options, const QuorumState& saved)
     state.leader_endpoints = leader->endpoints;
 }
 
+// The only voter need not ask, unless it has further bootstrap servers: its quorum may have grown
+// since the voters in its bootstrap snapshot were the current ones.
+bool must_ask(const State& state, const Options& options) {
+    if (!options.can_vote || options.rules.empty != EmptyRule::asks_others) return false;
+    const std::size_t own_count = state.voters().find(state.self.id) == nullptr ? 0 : 1;
+    return std::max(state.voters().size(), options.bootstrap_server_count) > own_count;
+}
+
 }  // namespace
 
 // If the log has no records after its snapshot, the snapshot's epoch stands in. Suppose that A and
@@ -90,6 +98,10 @@ Raft::Raft(Options options, Opened opened) : options_(std::move(options)) {
     state_.voter_history = std::move(opened.voters);
     // Only a snapshot moves the log start, and a snapshot contains only committed records.
     if (state_.log_start > Offset(0)) state_.high_watermark = state_.log_start;
+    if (opened.is_empty && must_ask(state_, options_)) {
+        state_.inquiry.emplace(state_.self, state_.voters());
+        return;
+    }
     if (options_.rules.loss == LossRule::remembers) state_.loss = opened.loss;
     open_quorum(state_, options_, opened.quorum);
 }
@@ -125,7 +137,7 @@ void Stepper::on(const Start&) {
     if (state_.role == Role::follower) {
         state_.role_deadline = now_ + options_.timing.fetch_timeout;
         schedule_voter_update();
-    } else if (state_.is_voter()) {
+    } else if (state_.is_voter() || state_.inquiry) {
         state_.role_deadline = now_ + election_timeout();
     }
     if (state_.epoch != state_.saved.epoch) effects_.has_role_changed = true;
@@ -192,6 +204,8 @@ void Stepper::on(const Failed& event) {
 // `upto` never covers records that have replaced truncated ones, because the driver lowers it at
 // each truncation (MetadataLog::truncate).
 void Stepper::on(const Synced& event) {
+    // The only write during an inquiry is that of its debt.
+    if (state_.inquiry && state_.loss) return end_inquiry();
     if (event.upto <= state_.synced_end) return;
     state_.synced_end = std::min(event.upto, state_.log_end);
     if (is_leader()) advance_high_watermark();

@@ -2,6 +2,7 @@
 
 // The state of a Raft machine (raft.hpp), as plain values that checkers and the GUI can read.
 
+#include "core/raft/machine/inquiry.hpp"
 #include "core/raft/messages.hpp"
 #include "core/raft/options.hpp"
 #include "core/raft/voter_changes.hpp"
@@ -120,6 +121,7 @@ struct State {
     std::vector<VotersAt> voter_history;  // sorted by offset; the last one applies
     std::optional<Loss> loss;             // until the log has the lost records again
     bool is_unreadable = false;           // see the event Readability
+    std::optional<Inquiry> inquiry;       // until then, the node saves no epoch and has no record
 
     Election election;
     Leading leading;
@@ -145,7 +147,7 @@ struct State {
     bool is_voter() const { return voters().contains(self); }
 
     // A voter that may not stand for election looks for a leader as an observer does.
-    bool may_stand() const { return is_voter() && !loss && !is_unreadable; }
+    bool may_stand() const { return is_voter() && !loss && !is_unreadable && !inquiry; }
 
     // `leader` alone proves nothing, because a node remembers it across a restart.
     bool has_live_leader() const {

@@ -89,6 +89,14 @@ private:
     void end_loss_if_caught_up(const FetchResponse& response);
     void resume_standing();
 
+    // --- empty_voter.cpp
+    void send_report(RequestToken token, const FetchRequest& request);
+    void send_inquiries();
+    void take_answer(const Outstanding& sent, const FetchResponse& response);
+    void take_candidacy(const VoteRequest& request);
+    void conclude_inquiry();
+    void end_inquiry();
+
     // --- forged_requests.cpp
     void detect_forgery(NodeId sender, LeaderEpoch epoch);
     WireError verify_with(NodeId sender);

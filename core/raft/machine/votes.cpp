@@ -21,7 +21,7 @@ bool Stepper::is_addressed_to_self(const ReplicaKey& voter) const {
 // disk is replaced by an empty one. If B answered as its former self, it would vote for C, which
 // lacks x, and C would lead without x. C's request names the old directory, so B refuses it. The
 // property `leader-completeness` checks it. A static quorum knows no directory ids and sends zero,
-// so it lacks this protection.
+// so it relies on the inquiry (empty_voter.cpp).
 bool Stepper::is_self(const ReplicaKey& voter) const {
     return voter.id == state_.self.id &&
            (voter.directory.is_zero() || voter.directory == state_.self.directory);
@@ -31,6 +31,9 @@ void Stepper::handle_request(RequestToken token, const VoteRequest& request) {
     detect_forgery(request.candidate.id, request.epoch);
     const WireError error = vote_error(request);
     if (error != WireError::none) return reply(token, VoteResponse{error, view(), false});
+    if (state_.inquiry) take_candidacy(request);
+    if (state_.inquiry)
+        return reply(token, VoteResponse{WireError::broker_not_available, view(), false});
     // A pre-vote changes no epoch and binds nobody. A real vote request from a higher epoch ends
     // this node's epoch even if it is refused, so after a forgery the candidate is asked first
     // (forged_requests.cpp). An enormous epoch counts as a forgery, so this path does not need
@@ -165,6 +168,7 @@ void Stepper::handle_request(RequestToken token, const BeginQuorumEpochRequest& 
     if (request.view.epoch < state_.epoch) return respond(WireError::fenced_leader_epoch);
     if (!names_another_leader(request.view)) return respond(WireError::invalid_request);
     if (!is_addressed_to_self(request.voter)) return respond(WireError::invalid_voter_key);
+    if (state_.inquiry) return respond(WireError::broker_not_available);
     if (distrusts_requests()) return respond(verify_with(request.view.leader));
     const bool is_known_leader = state_.role == Role::prospective &&
                                  request.view.epoch == state_.epoch &&
@@ -204,6 +208,7 @@ void Stepper::handle_request(RequestToken token, const EndQuorumEpochRequest& re
     detect_forgery(request.view.leader, request.view.epoch);
     if (request.view.epoch < state_.epoch) return respond(WireError::fenced_leader_epoch);
     if (!names_another_leader(request.view)) return respond(WireError::invalid_request);
+    if (state_.inquiry) return respond(WireError::broker_not_available);
     if (distrusts_requests()) return respond(verify_with(request.view.leader));
     maybe_transition(request.view);
     const bool is_from_leader = state_.role == Role::follower &&

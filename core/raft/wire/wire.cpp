@@ -101,6 +101,39 @@ auto& add_partition(Message& message, const View& view, const WireContext& conte
     return partition;
 }
 
+// Kafka pauses after BROKER_NOT_AVAILABLE only if it is the error of the whole response.
+template <typename Message, typename Typed>
+Message to_election_response(const Typed& response, const WireContext& context) {
+    if (response.error == WireError::broker_not_available) return refusal<Message>(response.error);
+    Message message;
+    auto& partition = add_partition(message, response.view, context);
+    partition.error_code = response.error;
+    if constexpr (requires { response.is_granted; }) partition.vote_granted = response.is_granted;
+    return message;
+}
+
+// A Report uses fields that a Fetch response with an error leaves free: the preferred replica, the
+// diverging epoch, and a batch for each voter set.
+template <typename Partition>
+void add_report(Partition& partition, const Report& report) {
+    partition.preferred_read_replica = report.from;
+    partition.diverging_epoch = {report.tail.epoch, report.tail.end};
+    Payload batches;
+    for (const VoterSet& voters : report.voters)
+        batches.append(voters_batch({voters, std::nullopt}, {Offset(0), LeaderEpoch(0)}));
+    partition.records = std::move(batches);
+}
+
+void extract_report(FetchResponse& response, NodeId from) {
+    if (response.error == WireError::none || from < NodeId(0) || !response.diverging) return;
+    Report report{from, {response.diverging->epoch, response.diverging->end}, {}};
+    for (Batch& batch : std::exchange(response.batches, {})) {
+        if (batch.voters) report.voters.push_back(std::move(*batch.voters));
+    }
+    response.diverging.reset();
+    response.report = std::move(report);
+}
+
 template <typename Nodes>
 std::vector<Endpoint> endpoints_of(const Nodes& nodes, NodeId leader, const WireContext& context) {
     for (const auto& node : nodes) {
@@ -429,11 +462,7 @@ protocol::ApiVersionsRequest to_wire(const ProbeRequest&, const WireContext&) {
 // --------------------------------------------------------------------------------- responses: Vote
 
 protocol::VoteResponse to_vote_response(const VoteResponse& response, const ResponseContext& how) {
-    protocol::VoteResponse message;
-    auto& partition = add_partition(message, response.view, how.context);
-    partition.error_code = response.error;
-    partition.vote_granted = response.is_granted;
-    return message;
+    return to_election_response<protocol::VoteResponse>(response, how.context);
 }
 
 std::optional<ReceivedResponse> from_wire(const protocol::VoteResponse& response,
@@ -449,9 +478,7 @@ std::optional<ReceivedResponse> from_wire(const protocol::VoteResponse& response
 
 protocol::BeginQuorumEpochResponse to_begin_quorum_epoch_response(
     const BeginQuorumEpochResponse& response, const ResponseContext& how) {
-    protocol::BeginQuorumEpochResponse message;
-    add_partition(message, response.view, how.context).error_code = response.error;
-    return message;
+    return to_election_response<protocol::BeginQuorumEpochResponse>(response, how.context);
 }
 
 std::optional<ReceivedResponse> from_wire(const protocol::BeginQuorumEpochResponse& response,
@@ -461,9 +488,7 @@ std::optional<ReceivedResponse> from_wire(const protocol::BeginQuorumEpochRespon
 
 protocol::EndQuorumEpochResponse to_end_quorum_epoch_response(
     const EndQuorumEpochResponse& response, const ResponseContext& how) {
-    protocol::EndQuorumEpochResponse message;
-    add_partition(message, response.view, how.context).error_code = response.error;
-    return message;
+    return to_election_response<protocol::EndQuorumEpochResponse>(response, how.context);
 }
 
 std::optional<ReceivedResponse> from_wire(const protocol::EndQuorumEpochResponse& response,
@@ -493,6 +518,7 @@ protocol::FetchResponse to_fetch_response(const FetchResponse& response, Respons
     }
     partition.aborted_transactions.emplace();
     partition.records = std::move(how.bytes);
+    if (response.report) add_report(partition, *response.report);
     add_endpoint(message, response.view, how.context);
     return message;
 }
@@ -525,6 +551,7 @@ std::optional<ReceivedResponse> from_wire(const protocol::FetchResponse& respons
     auto described = describe_batches(partition.records.value_or(Payload()).flatten());
     if (!described) return std::nullopt;
     typed.batches = std::move(described->batches);
+    extract_report(typed, partition.preferred_read_replica);
     return ReceivedResponse{std::move(typed), std::move(described->bytes)};
 }
 

@@ -66,9 +66,9 @@ std::optional<std::string> directory_complaint(const Config& config,
     // Suppose that server 2 has voted for 3 in epoch 5, and restarts with a copy of the directory
     // of server 1. It has forgotten that vote and its own records, so it could vote again in epoch
     // 5, or help to elect a leader that lacks a committed write. A directory gets its server's id
-    // before any vote or record. The test `AServerRefusesTheDataOfAnotherId` checks it. An empty
-    // directory has forgotten as much, but looks like that of a new server, and is accepted
-    // (docs/reference/limitations.md).
+    // before any vote or record. The test `AServerRefusesTheDataOfAnotherId` checks it. A server
+    // with an empty directory has forgotten as much, but knows it, and asks the others
+    // (raft::Inquiry).
     if (meta.node_id == config.member.id) return std::nullopt;
     return fmt::format(
         "the data belongs to server {}, but myid is {}; correct myid, or use another dataDir",

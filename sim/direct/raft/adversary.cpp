@@ -30,6 +30,7 @@ enum class Purpose : std::uint8_t {
     kept_saves,
     noticed_crash,
     unlist,
+    same_directory,
     voter_change = 50,
     snapshot_after_change,
     wild_length = 60,
@@ -357,12 +358,16 @@ private:
                state.voter_history.back().offset < state.high_watermark;
     }
 
-    // At most one voter per run loses its disk, and only if a majority remains.
+    // At most one node per run loses its disk. With a new directory id it is no longer a voter, so
+    // a majority must remain.
     void wipe(std::uint8_t number) {
-        if (wiped_ != 0 || plan_.world.voters < 3 || has_removed_ || !has_dynamic_voters()) return;
-        wiped_ = number;
+        if (wiped_ != 0 || has_emptied_) return;
+        const bool keeps_id = !has_dynamic_voters() || holds({1, 2}, Purpose::same_directory);
+        if (keeps_id ? !world_.can_lose_a_disk() : plan_.world.voters < 3 || has_removed_) return;
+        has_emptied_ = keeps_id;
+        if (!keeps_id) wiped_ = number;
         apply({.verb = Verb::crash, .node = number});
-        apply({.verb = Verb::wipe, .node = number});
+        apply({.verb = keeps_id ? Verb::empty : Verb::wipe, .node = number});
         schedule(between_ms(1, 1'000), {.verb = Verb::restart, .node = number});
     }
 
@@ -536,6 +541,7 @@ private:
     std::array<std::uint64_t, purposes_end> draws_{};  // how many numbers each Purpose has drawn
     std::array<std::uint64_t, 64> links_{};            // the priority of each link in `wild`
     std::uint8_t wiped_ = 0;
+    bool has_emptied_ = false;
     bool has_removed_ = false;
 };
 

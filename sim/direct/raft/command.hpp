@@ -31,6 +31,7 @@ enum class Verb : std::uint8_t {
     pause,      // `node` stops running
     resume,     // `node` continues
     wipe,       // `node`, which is down, gets an empty disk with a new directory id
+    empty,      // `node`, which is down, gets an empty disk with the same id and first voters
     unlist,     // `node`, which is down, loses the voters in its configuration
     refused,    // `node` gets the event Refused for `peer`, which is down
     reset,      // the requests of `node` to `peer` fail
@@ -74,6 +75,7 @@ inline constexpr CommandKind command_kinds[]{
     {Verb::pause, "pause", Operands::node, "{0} is paused"},
     {Verb::resume, "resume", Operands::node, "{0} continues"},
     {Verb::wipe, "wipe", Operands::node, "{0} gets an empty disk"},
+    {Verb::empty, "empty", Operands::node, "{0} finds its directory empty"},
     {Verb::unlist, "unlist", Operands::node, "{0} loses its list of voters"},
     {Verb::refused, "refused", Operands::pair, "{0} cannot connect to {1}"},
     {Verb::reset, "reset", Operands::pair, "the requests of {0} to {1} fail"},

@@ -2,6 +2,7 @@
 
 #include "sim/direct/raft/pacer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::sim::kraft {
@@ -60,6 +61,7 @@ public:
         WorldOptions world;
         world.voters = options.voters;
         world.has_endpoints = false;
+        world.begins_asking = options.emptied_max > 0 && !options.begins_led;
         world.rules = options.rules;
         world.watched = options.watched;
         if (!options.begins_led) world.timing = small_timing();
@@ -68,6 +70,7 @@ public:
         Pace pace;
         Pacer pacer(*root_, pace);
         pacer.apply({.verb = Verb::settle, .count = 60'000});
+        if (options.emptied_max > 0 && options.voters > 2) commit_without_one(pacer);
         root_->flights().clear();
     }
 
@@ -76,7 +79,8 @@ public:
         for (int depth = 1; depth <= options_.depth; ++depth) {
             Visited visited(options_.states_max);
             visited_ = &visited;
-            visit(*root_, {depth, options_.crashes_max, options_.proposals_max});
+            visit(*root_,
+                  {depth, options_.crashes_max, options_.proposals_max, options_.emptied_max});
             report.states = visited.count();
             if (finding_ || is_full()) break;
             report.depth = depth;
@@ -93,15 +97,26 @@ private:
         int depth = 0;
         int crashes = 0;
         int proposals = 0;
+        int emptied = 0;
     };
+
+    // An emptied voter is most dangerous if another lacks a committed record.
+    void commit_without_one(Pacer& pacer) {
+        const auto leader = static_cast<std::uint8_t>(root_->leader());
+        const auto lagging = static_cast<std::uint8_t>(leader % options_.voters + 1);
+        pacer.apply({.verb = Verb::cut, .node = leader, .peer = lagging});
+        pacer.apply({.verb = Verb::propose, .node = leader, .count = 1});
+        pacer.apply({.verb = Verb::run, .count = 100});
+        pacer.apply({.verb = Verb::heal});
+    }
 
     bool is_full() const { return visited_->count() >= options_.states_max; }
 
     bool is_over() const { return finding_ || is_full(); }
 
     void visit(const World& world, const Left& left) {
-        const std::uint64_t budget =
-            static_cast<std::uint64_t>(left.crashes) << 8 | static_cast<unsigned>(left.proposals);
+        const auto budget =
+            static_cast<std::uint64_t>(left.emptied << 16 | left.crashes << 8 | left.proposals);
         const std::uint64_t key = StableHash().add(world.fingerprint()).add(budget).value();
         if (!visited_->enter(key, left.depth) || left.depth == 0) return;
         for (const Flight& flight : world.flights())
@@ -121,6 +136,11 @@ private:
             --next.proposals;
             try_it(world, next, {.verb = Verb::propose, .node = number, .count = 1});
         }
+        if (left.emptied > 0 && world.can_lose_a_disk()) {
+            Left next = left;
+            --next.emptied;
+            try_it(world, next, {.verb = Verb::empty, .node = number});
+        }
         if (left.crashes == 0) return;
         Left next = left;
         --next.crashes;
@@ -133,16 +153,69 @@ private:
     void try_it(const World& world, Left left, const Command& command) {
         if (is_over()) return;
         World branch = world;
+        const std::size_t length = path_.size();
+        // A node loses its directory and starts again in one step.
+        const bool empties = command.verb == Verb::empty;
+        if (empties) follow(branch, {.verb = Verb::crash, .node = command.node});
         if (!branch.apply(command)) return;
-        ++steps_;
         path_.push_back(command);
+        if (empties || (options_.is_coarse && command.verb == Verb::crash))
+            follow(branch, {.verb = Verb::restart, .node = command.node});
+        if (options_.is_coarse) complete_step(branch, command);
+        ++steps_;
         if (branch.finding()) {
             finding_ = branch.finding();
             return;
         }
         --left.depth;
         visit(branch, left);
-        if (!finding_) path_.pop_back();
+        if (!finding_) path_.resize(length);
+    }
+
+    bool follow(World& world, const Command& command) {
+        if (world.finding() || !world.apply(command)) return false;
+        path_.push_back(command);
+        return true;
+    }
+
+    void complete_step(World& world, const Command& command) {
+        complete_syncs(world);
+        const MessageName& request = command.message;
+        if (command.verb == Verb::deliver && request.kind < first_answer_kind) {
+            drop_older_messages(world);
+            const auto answer = std::ranges::find_if(world.flights(), [&](const Flight& one) {
+                return is_same_way(one.name, {request.to, request.from, first_answer_kind});
+            });
+            if (answer != world.flights().end())
+                follow(world, {.verb = Verb::deliver, .message = answer->name});
+            complete_syncs(world);
+        }
+        drop_older_messages(world);
+    }
+
+    void complete_syncs(World& world) {
+        for (const Node& node : world.nodes()) {
+            const Command sync{.verb = Verb::sync,
+                               .node = static_cast<std::uint8_t>(node.id.value())};
+            while (node.is_up() && !node.state().inquiry && follow(world, sync)) {
+            }
+        }
+    }
+
+    static bool is_same_way(const MessageName& one, const MessageName& other) {
+        return one.from == other.from && one.to == other.to &&
+               (one.kind < first_answer_kind) == (other.kind < first_answer_kind);
+    }
+
+    // They are never delivered, so the path needs no command for them.
+    static void drop_older_messages(World& world) {
+        std::vector<Flight> newest;
+        for (const Flight& flight : world.flights()) {
+            std::erase_if(newest,
+                          [&](const Flight& one) { return is_same_way(one.name, flight.name); });
+            newest.push_back(flight);
+        }
+        world.flights() = std::move(newest);
     }
 
     ExhaustiveOptions options_;

@@ -2,9 +2,9 @@
 
 // Explores all runs of a small world up to a depth. In each state, every message can arrive, every
 // timer can expire, every sync can complete, and each node can crash (with or without its unsynced
-// data), restart, or write a record. There is no command for message loss: a lost message is one
-// that is never delivered. A state that was explored with the same remaining depth is skipped
-// (world_fingerprint.cpp).
+// data), lose its directory, restart, or write a record. There is no command for message loss: a
+// lost message is one that is never delivered. A state that was explored with the same remaining
+// depth is skipped (world_fingerprint.cpp).
 
 #include "sim/direct/raft/world.hpp"
 
@@ -18,8 +18,13 @@ struct ExhaustiveOptions {
     int depth = 12;
     int crashes_max = 1;
     int proposals_max = 1;
+    // With any emptied directories, new nodes begin by asking, or one follower lacks a record.
+    int emptied_max = 0;
     std::uint64_t states_max = 2'000'000;
     bool begins_led = false;  // start with a leader and its followers
+    // Reaches further with larger steps: a request is answered and a crashed node restarts in the
+    // same step, a message replaces older ones of its link, and only the sync of a debt is a step.
+    bool is_coarse = false;
     PlantedRules rules;
     PropertySet watched;
 };

@@ -60,6 +60,7 @@ constexpr Field header_fields[]{
     pace_field<&Pace::latency_max>("latency"),
     pace_field<&Pace::sync_max>("sync-time"),
     Field::of<&WorldOptions::joins_by_itself>("joins", 0, 1),
+    Field::of<&WorldOptions::begins_asking>("asks", 0, 1, Shrinking::lower),
     Field::of<&WorldOptions::snapshot_chunks>("chunks", 1, 1'000'000)};
 
 Command without_time(Command command) {

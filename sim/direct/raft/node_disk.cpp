@@ -24,7 +24,11 @@ void NodeDisk::truncate(Offset to) {
 }
 
 void NodeDisk::save(const raft::QuorumState& quorum) {
-    saves_.push_back({++point_.saves, quorum});
+    saves_.push_back({++point_.saves, quorum, newest().debt});
+}
+
+void NodeDisk::save_debt(const std::optional<raft::LogTail>& debt) {
+    saves_.push_back({++point_.saves, newest().quorum, debt});
 }
 
 void NodeDisk::sync(Point point) {
@@ -36,7 +40,7 @@ void NodeDisk::sync(Point point) {
     while (done < saves_.size() && saves_[done].number <= point.saves)
         ++done;
     if (done == 0) return;
-    durable_quorum_ = saves_[done - 1].quorum;
+    durable_ = saves_[done - 1];
     saves_.erase(saves_.begin(), saves_.begin() + static_cast<std::ptrdiff_t>(done));
 }
 
@@ -53,7 +57,7 @@ bool NodeDisk::crash(Kept kept) {
         undo(changes_[i - 1]);
     if (kept.saves > 0 && !saves_.empty()) {
         const std::size_t last = std::min<std::size_t>(kept.saves, saves_.size()) - 1;
-        durable_quorum_ = saves_[last].quorum;
+        durable_ = saves_[last];
     }
     changes_.clear();
     saves_.clear();

@@ -6,10 +6,12 @@
 //   log  ......|=========|+++++++       durable_end: records below survive every crash
 //        log_start   durable_end  log_end
 
+#include "core/raft/machine/quorum.hpp"
 #include "core/raft/types.hpp"
 #include "sim/properties/logged_batch.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -32,6 +34,7 @@ public:
     void append(const LoggedBatch& batch);
     void truncate(Offset to);
     void save(const raft::QuorumState& quorum);
+    void save_debt(const std::optional<raft::LogTail>& debt);
 
     // Makes all changes up to `point` durable.
     void sync(Point point);
@@ -56,7 +59,11 @@ public:
 
     std::uint64_t last_chain() const { return log_.empty() ? start_chain_ : log_.back().chain; }
 
-    const raft::QuorumState& durable_quorum() const { return durable_quorum_; }
+    const raft::QuorumState& durable_quorum() const { return durable_.quorum; }
+
+    const std::optional<raft::LogTail>& durable_debt() const { return durable_.debt; }
+
+    bool has_debt() const { return newest().debt.has_value(); }
 
     Point point() const { return point_; }
 
@@ -76,7 +83,10 @@ private:
     struct Save {
         std::uint64_t number = 0;
         raft::QuorumState quorum;
+        std::optional<raft::LogTail> debt;
     };
+
+    const Save& newest() const { return saves_.empty() ? durable_ : saves_.back(); }
 
     void undo(Change& change);
     void cut(Offset to);
@@ -86,7 +96,7 @@ private:
     std::uint64_t start_chain_ = 0;
     std::vector<Change> changes_;  // those that no sync covers yet
     std::vector<Save> saves_;      // likewise, for the quorum state
-    raft::QuorumState durable_quorum_;
+    Save durable_;
     Point point_;
 };
 

@@ -123,8 +123,6 @@ void plan_upgrade(Plan& plan, Dice& dice) {
         plan.world.spares = spares;
         return;
     }
-    // Without the upgrade no disk is lost: a static voter with an empty disk could vote twice.
-    plan.every_of(Act::wipe) = Duration{};
     plan.every_of(Act::change_voters) = Duration{};
 }
 
@@ -159,6 +157,7 @@ Plan Model::plan(const direct::ExploreOptions& options, std::size_t strategy, st
     }
     plan_extremes(plan, dice);
     plan_upgrade(plan, dice);
+    plan.world.begins_asking = dice.holds(1, 4);
     return plan;
 }
 

@@ -45,6 +45,7 @@ World::World(const WorldOptions& options) : options_(options) {
         node.id = NodeId(static_cast<std::int32_t>(i + 1));
         node.key = {node.id, directory_of(node.id, 0)};
         node.can_vote = std::cmp_less(i, options.voters + options.spares);
+        node.may_have_forgotten = options.begins_asking;
         if (i < static_cast<std::size_t>(options.voters)) voters.push_back(voter_of(node, options));
     }
     const raft::VotersAt quorum{no_offset, raft::VoterSet(voters), options.kraft_version};
@@ -66,6 +67,15 @@ std::size_t World::leader() const {
         if (found == 0 || node.state().epoch > nodes_[found - 1].state().epoch) found = i + 1;
     }
     return found;
+}
+
+bool World::can_lose_a_disk() const {
+    const auto is_shared = [](const raft::VotersAt& one) { return one.voters.size() != 1; };
+    return std::ranges::all_of(nodes_, [&](const Node& node) {
+        if (!node.can_vote) return true;
+        return node.disk.durable_end() > Offset(0) &&
+               std::ranges::all_of(open(node).voters, is_shared);
+    });
 }
 
 bool World::apply(const Command& command) {
@@ -180,6 +190,8 @@ bool World::apply_to_node(Node& node, const Command& command) {
             return !node.is_up() && start(node, command.at);
         case Verb::wipe:
             return wipe(node);
+        case Verb::empty:
+            return empty(node);
         case Verb::unlist:
             if (!node.is_up()) node.configured = {no_offset, raft::VoterSet(), 0};
             return !node.is_up();
@@ -269,13 +281,20 @@ bool World::crash(Node& node, NodeDisk::Kept kept) {
 }
 
 bool World::wipe(Node& node) {
+    if (!empty(node)) return false;
+    node.key.directory = directory_of(node.id, ++node.wipes);
+    node.configured = {no_offset, raft::VoterSet(), 0};
+    sent_votes_.see_wiped(node.id);
+    return true;
+}
+
+bool World::empty(Node& node) {
     if (node.is_up()) return false;
     count(fault_effects_, FaultEffect::wipe);
     node.lost_disk = std::exchange(node.disk, {});
     node.lost_directory = node.key.directory;
     node.snapshots.clear();
-    node.key.directory = directory_of(node.id, ++node.wipes);
-    node.configured = {no_offset, raft::VoterSet(), 0};
+    node.may_have_forgotten = true;
     votes_.see_wiped(node.id);
     return true;
 }
@@ -285,6 +304,9 @@ raft::Opened World::open(const Node& node) const {
     opened.quorum = node.disk.durable_quorum();
     opened.log_start = node.disk.log_start();
     opened.log_end = node.disk.log_end();
+    if (const auto& debt = node.disk.durable_debt()) opened.loss = raft::Loss{*debt};
+    opened.is_empty = node.may_have_forgotten && opened.quorum.epoch == LeaderEpoch(0) &&
+                      opened.log_end == Offset(0);
     opened.voters.push_back(node.configured);
     if (!node.snapshots.empty()) {
         opened.snapshot = node.snapshots.back().id;

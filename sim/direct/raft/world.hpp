@@ -35,6 +35,7 @@ struct WorldOptions {
     std::int16_t kraft_version = 1;
     bool has_endpoints = true;
     bool joins_by_itself = false;
+    bool begins_asking = false;         // otherwise the nodes have already found that all are new
     std::uint32_t snapshot_chunks = 2;  // requests needed to fetch a snapshot
     bool is_checked = true;             // check local_sanity after every step
     raft::Timing timing;
@@ -85,7 +86,8 @@ struct Node {
     Instant clock;
     Instant wake_at = Instant::never();
     NodeDisk disk;
-    NodeDisk lost_disk;  // the disk before the last wipe
+    bool may_have_forgotten = false;  // with an empty disk, it asks the others
+    NodeDisk lost_disk;               // the disk before the last `wipe` or `empty`
     Uuid lost_directory;
     raft::VotersAt configured;  // in its configuration files
     std::vector<PendingSync> pending;
@@ -131,6 +133,10 @@ public:
     // Returns the number of the leader with the highest epoch, or 0 if no node leads.
     std::size_t leader() const;
 
+    // False if a majority might find only empty logs after the command `empty`, and so found a new
+    // cluster; or if some voter may be the only one.
+    bool can_lose_a_disk() const;
+
     const std::optional<Finding>& finding() const { return finding_; }
 
     // Records the first violation of a watched property.
@@ -172,6 +178,7 @@ private:
     bool crash(Node& node, NodeDisk::Kept kept);
     bool start(Node& node, Instant at);
     bool wipe(Node& node);
+    bool empty(Node& node);
     bool refuse(Node& node, const Command& command);
     bool reset(Node& node, const Command& command);
     bool request_voter_change(Node& node, const Command& command);
@@ -235,6 +242,7 @@ private:
     ElectionSafety elections_;
     NeverTwoLeadersInSameEpoch beliefs_;
     VoteOnce votes_;
+    VoteOnce sent_votes_;  // outlasts the command `empty`
     LogMatching logs_;
     EpochOffsetUnique sent_batches_;
     FaultEffects fault_effects_{};

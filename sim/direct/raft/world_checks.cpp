@@ -21,6 +21,7 @@ bool holds_durably(const NodeDisk& disk, Offset end, std::uint64_t chain) {
 // This is called when a vote or a vote request leaves the node.
 void World::check_vote(const Node& node, LeaderEpoch epoch, NodeId candidate) {
     note(property::vote_once, votes_.see_vote(node.id, epoch, candidate));
+    note(property::vote_once, sent_votes_.see_vote(node.id, epoch, candidate));
     const raft::QuorumState& durable = node.disk.durable_quorum();
     note(property::vote_durable,
          vote_durable(node.id, {epoch, candidate}, {durable.epoch, durable.voted.id}));
@@ -58,11 +59,13 @@ void World::check_high_watermark(const Node& node, const raft::Mark& before) {
         const Node& one = this->node(number);
         const Uuid directory = voter.voter_directory_id;
         const bool is_same = directory.is_zero() || directory == one.key.directory;
-        const bool is_lost = !is_same && directory == one.lost_directory;
-        if (is_same && holds_durably(one.disk, upto, last->chain)) ++backing.durable_count;
-        // A lost disk counts too: its records were acknowledged, and it cannot vote for another
-        // log.
-        if (is_lost && holds_durably(one.lost_disk, upto, last->chain)) ++backing.durable_count;
+        // A lost disk counts too: its records were acknowledged, and its node must not vote for
+        // another log.
+        const bool is_lost = directory.is_zero() ? one.key.directory == one.lost_directory
+                                                 : directory == one.lost_directory;
+        if ((is_same && holds_durably(one.disk, upto, last->chain)) ||
+            (is_lost && holds_durably(one.lost_disk, upto, last->chain)))
+            ++backing.durable_count;
     }
     note(property::quorum_backed, quorum_backed(node.id, upto, backing));
     if (state.leading.has_committed)
@@ -110,9 +113,11 @@ void World::check_added_voter(const Node& leader, const raft::Voter& voter) {
     if (number > nodes_.size()) return;
     const Node& added = node(number);
     const bool is_lost = voter.voter_directory_id == added.lost_directory;
-    const NodeDisk& disk = is_lost ? added.lost_disk : added.disk;
+    Offset end = is_lost ? added.lost_disk.durable_end() : Offset(0);
+    if (voter.voter_directory_id == added.key.directory)
+        end = std::max(end, added.disk.durable_end());
     note(property::voter_caught_up,
-         voter_caught_up(added.id, leader.state().leading.epoch_start, disk.durable_end()));
+         voter_caught_up(added.id, leader.state().leading.epoch_start, end));
 }
 
 // This is called after a leader has appended new voters.

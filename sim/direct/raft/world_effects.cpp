@@ -25,6 +25,9 @@ void World::step(Node& node, const raft::Event& event) {
     if (starts_to_lead) check_leader(node);
     const bool has_new_voters = change_log(node, effects, event);
     if (effects.save) node.disk.save(*effects.save);
+    // The driver writes the debt to another file than the epoch, so either can be durable first.
+    if (effects.save_debt || (node.disk.has_debt() && !node.state().loss))
+        node.disk.save_debt(effects.save_debt);
     if (effects.sync) queue_sync(node, effects);
     // As in the driver: without a sync, these messages are sent at once.
     for (auto* const messages : {&effects.send, &effects.send_after_sync}) {

@@ -31,6 +31,14 @@ public:
 
     Words& add(const raft::View& view) { return add(view.epoch).add(view.leader); }
 
+    Words& add(const raft::LogTail& tail) { return add(tail.epoch).add(tail.end); }
+
+    Words& add(const raft::Report& report) {
+        for (const raft::VoterSet& voters : report.voters)
+            add(voters);
+        return add(report.from).add(report.tail);
+    }
+
     Words& add(const raft::VoterSet& voters) {
         for (const raft::Voter& voter : voters.all())
             add(raft::key_of(voter));
@@ -60,6 +68,7 @@ void add_fetched(Words& words, const raft::FetchResponse& r) {
     words.add(std::uint64_t(r.error)).add(r.view).add(r.high_watermark);
     if (r.diverging) words.add(r.diverging->epoch).add(r.diverging->end);
     if (r.snapshot) words.add(*r.snapshot);
+    if (r.report) words.add(*r.report);
     for (const raft::Batch& batch : r.batches)
         words.add(batch.base).add(batch.epoch).add(batch.digest);
 }
@@ -73,6 +82,7 @@ void add_request(Words& words, const raft::Request& request) {
             [&](const raft::EndQuorumEpochRequest& r) { words.add(r.view); },
             [&](const raft::FetchRequest& r) {
                 words.add(r.epoch).add(r.offset).add(r.last_fetched_epoch).add(r.high_watermark);
+                if (r.is_inquiry()) words.add(r.replica);
             },
             [&](const raft::FetchSnapshotRequest& r) {
                 words.add(r.epoch).add(r.snapshot).add(static_cast<std::uint64_t>(r.position));
@@ -126,6 +136,12 @@ void add_state(Words& words, const raft::State& state, Instant now) {
         words.add(id).add(1U);
     words.add(state.election.retries);
     if (state.role == raft::Role::leader) add_leading(words, state.leading, now);
+    if (state.loss) words.add(state.loss->tail);
+    if (state.inquiry) {
+        words.add(state.inquiry->is_patient() ? 1U : 2U);
+        for (const raft::Inquiry::Answer& one : state.inquiry->answers())
+            words.add(one.view).add(one.report);
+    }
     if (state.snapshot_fetch) words.add(state.snapshot_fetch->id);
     for (const raft::Outstanding& one : state.outstanding)
         words.add(one.to).add(one.kind).add(one.deadline, now);
@@ -137,6 +153,7 @@ void add_state(Words& words, const raft::State& state, Instant now) {
 void add_disk(Words& words, const NodeDisk& disk) {
     words.add(disk.last_chain()).add(disk.log_end()).add(disk.durable_end());
     words.add(disk.durable_quorum()).add(disk.unsynced_changes()).add(disk.unsynced_saves());
+    if (disk.durable_debt()) words.add(*disk.durable_debt());
 }
 
 }  // namespace
@@ -146,6 +163,7 @@ std::uint64_t World::fingerprint() const {
     for (const Node& node : nodes_) {
         add_disk(words, node.disk);
         words.add(node.is_up() ? 1U : 0U).add(node.is_paused ? 1U : 0U).add(node.applied);
+        if (node.may_have_forgotten) add_disk(words, node.lost_disk);
         if (!node.is_up()) continue;
         words.add(node.wake_at, node.clock);
         add_state(words, node.state(), node.clock);

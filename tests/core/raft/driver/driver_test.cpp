@@ -498,7 +498,8 @@ TEST(DriverTest, WarnsOnceAboutANodeOfAnotherCluster) {
     EXPECT_THAT((*lines)[NodeId(3)],
                 ElementsAre(testing::HasSubstr("belongs to a different cluster; this node was "
                                                "formatted for cluster another"),
-                            testing::HasSubstr("format an empty directory for this node")));
+                            testing::HasSubstr("format an empty directory for this node"),
+                            testing::HasSubstr("waiting for voter 1 at c1:9093 and voter 2")));
     EXPECT_THAT((*lines)[lab.leader()],
                 ElementsAre(testing::HasSubstr("format an empty directory for that node")));
 }

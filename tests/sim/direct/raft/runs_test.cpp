@@ -40,6 +40,57 @@ TEST(RunsTest, ExhaustiveSearchFindsAMissingFlush) {
     EXPECT_LE(report.path.size(), 3U);
 }
 
+// Six steps reach an election in which the emptied voter takes part with its debt.
+ExhaustiveOptions with_an_emptied_voter() {
+    return {.depth = 7,
+            .proposals_max = 0,
+            .emptied_max = 1,
+            .begins_led = true,
+            .is_coarse = true};
+}
+
+TEST(RunsTest, AllRunsWithAnEmptiedVoterHold) {
+    for (const int voters : {2, 3}) {
+        ExhaustiveOptions options = with_an_emptied_voter();
+        options.voters = voters;
+
+        const ExhaustiveReport report = explore_all(options);
+
+        EXPECT_TRUE(report.is_complete) << report.states;
+        EXPECT_FALSE(report.finding) << report.finding->text;
+    }
+}
+
+TEST(RunsTest, AllRunsOfANewClusterHold) {
+    const ExhaustiveReport report = explore_all({.depth = 5, .emptied_max = 1, .is_coarse = true});
+
+    EXPECT_TRUE(report.is_complete) << report.states;
+    EXPECT_FALSE(report.finding) << report.finding->text;
+}
+
+TEST(RunsTest, ExhaustiveSearchFindsAnEmptiedVoterThatVotes) {
+    ExhaustiveOptions options = with_an_emptied_voter();
+    options.rules.quorum.empty = raft::EmptyRule::takes_itself_for_new;
+
+    const ExhaustiveReport report = explore_all(options);
+
+    ASSERT_TRUE(report.finding);
+    EXPECT_EQ(report.finding->property->name, "leader-completeness");
+}
+
+// The snapshot takes longer than the leader stays in office without a sign of a majority.
+TEST(RunsTest, AStaticVoterThatFetchesASnapshotKeepsItsLeaderInOffice) {
+    const auto script = direct::parse_script<Model>(
+        "nodes 2 0 0\nkraft 0\nchunks 2000\ntick 1\nrun 200\nsnapshot 1\ncrash 2\nempty 2\n"
+        "settle 60000\n",
+        "x");
+    ASSERT_TRUE(script) << script.error().text();
+
+    const auto finding = direct::replay(*script).finding;
+
+    EXPECT_FALSE(finding) << finding->text;
+}
+
 // The table of role transitions in docs/explanation/raft.md.
 std::set<std::pair<std::string, std::string>> documented_moves() {
     std::ifstream page(std::string(GLASSLOG_SOURCE_DIR) + "/docs/explanation/raft.md");
