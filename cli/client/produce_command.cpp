@@ -664,7 +664,7 @@ void add_produce_command(CLI::App& app, Action& action) {
         "Print line number, partition and offset of each acknowledged record as a JSON "
         "object");
     command->add_flag("--quiet,-q", flags->is_quiet, "Do not print a summary");
-    add_client_flags(*command, flags->client);
+    add_client_flags(*command, flags->client, {.produces = true});
     command->footer(produce_examples);
     command->callback([flags, &action] { action = [flags] { return run(*flags); }; });
 }

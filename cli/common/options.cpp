@@ -419,6 +419,38 @@ void App::set_version_flag(const std::string& names, const std::string& text) {
     real_->set_version_flag(names, text, "Print the version and exit");
 }
 
+void App::on_parsed(std::function<bool(const std::string&)> complete) {
+    complete_ = std::move(complete);
+}
+
+bool App::has_option(const std::string& name) const {
+    return real_->get_option_no_throw(name) != nullptr;
+}
+
+bool App::is_given(const std::string& name) const {
+    return has_option(name) && real_->count(name) > 0;
+}
+
+std::string App::supply(const std::string& name, const std::string& value) {
+    ::CLI::Option* const option = real_->get_option(name);
+    const auto has_value = [](const ::CLI::Option* one) { return one->count() > 0; };
+    if (has_value(option) || std::ranges::any_of(option->get_excludes(), has_value)) return {};
+    try {
+        option->add_result(value)->run_callback();
+        return {};
+    } catch (const ::CLI::Error& error) {
+        return message_of(error);
+    }
+}
+
+bool App::complete_chosen(const std::string& name) {
+    if (complete_ && !complete_(name)) return false;
+    return std::ranges::all_of(commands_, [&name](const auto& below) {
+        return !below->real_->parsed() ||
+               below->complete_chosen(name + (name.empty() ? "" : " ") + below->get_name());
+    });
+}
+
 std::string App::get_name() const {
     return real_->get_name();
 }
@@ -437,7 +469,8 @@ manual::Command App::describe() const {
 std::pair<bool, int> App::parse(int argc, char** argv) {
     try {
         real_->parse(argc, argv);
-        return {true, 0};
+        if (complete_chosen({})) return {true, 0};
+        return {false, static_cast<int>(::CLI::ExitCodes::ValidationError)};
     } catch (const ::CLI::ParseError& error) {
         return {false, real_->exit(error)};
     }

@@ -99,6 +99,18 @@ public:
     App* require_option(int least, int most);
     void set_version_flag(const std::string& names, const std::string& text);
 
+    // If this command is chosen, parse() calls `complete` last, with its name without that of the
+    // program. It may supply options. It returns false after it has printed an error.
+    void on_parsed(std::function<bool(const std::string& name)> complete);
+
+    // These take one name of an option, such as "--group". is_given() is false if there is none.
+    bool has_option(const std::string& name) const;
+    bool is_given(const std::string& name) const;
+
+    // Gives the option a value, unless it or one that excludes it is given. A flag takes "true".
+    // Returns why the value is invalid, or an empty text.
+    std::string supply(const std::string& name, const std::string& value);
+
     std::string get_name() const;
     std::vector<const App*> commands() const;
 
@@ -110,9 +122,12 @@ public:
     std::pair<bool, int> parse(int argc, char** argv);
 
 private:
+    bool complete_chosen(const std::string& name);
+
     std::unique_ptr<::CLI::App> root_;
     ::CLI::App* real_;
     std::string heading_ = "Commands";
+    std::function<bool(const std::string&)> complete_;
     std::vector<std::unique_ptr<App>> commands_;
     std::vector<std::unique_ptr<App>> groups_;
     std::vector<std::unique_ptr<Option>> options_;

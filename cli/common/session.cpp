@@ -111,9 +111,22 @@ std::string advice(const std::string& command,
     return hint.empty() ? group_advice(error.code) : hint;
 }
 
+// Returns the keys that have no effect.
+Expected<std::vector<std::string>, InputError> read_settings(CLI::App& command,
+                                                             ClientFlags& flags,
+                                                             ClientRoles roles) {
+    const std::string& file = flags.properties_file;
+    const std::string where = file.empty() ? "--command-property" : file;
+    broker::Properties settings = TRY(parse_key_values(flags.properties, "--command-property"));
+    if (!file.empty()) settings.merge(TRY(os::read_client_file(file)));
+    flags.dialing = TRY(os::dialing_of(settings, where));
+    std::erase_if(settings, [&](const auto& one) { return is_used_by(flags.dialing, one.first); });
+    return apply_client_settings(command, roles, std::move(settings));
+}
+
 }  // namespace
 
-void add_client_flags(CLI::App& command, ClientFlags& flags) {
+void add_client_flags(CLI::App& command, ClientFlags& flags, ClientRoles roles) {
     command
         .add_option("--bootstrap-server,-b HOST:PORT,...",
                     flags.bootstrap,
@@ -130,21 +143,24 @@ void add_client_flags(CLI::App& command, ClientFlags& flags) {
                        "Name of this client, for quotas and logs");
     command.add_option("--command-config FILE",
                        flags.properties_file,
-                       "Kafka's client settings for TLS and SASL; see docs/how-to/secure.md");
+                       "Kafka's client settings, such as those for TLS and SASL; an option "
+                       "overrides them. See docs/reference/kafka-tools.md");
     command
         .add_option("--command-property KEY=VALUE",
                     flags.properties,
                     "One such setting; overrides the file, and can be repeated")
         ->one_value_each();
+    command.on_parsed([&command, &flags, roles](const std::string& name) {
+        const auto ignored = read_settings(command, flags, roles);
+        if (!ignored) complain(name, ignored.error());
+        if (ignored) warn_of_ignored_settings(name, *ignored);
+        return ignored.has_value();
+    });
 }
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags) {
     SessionConfig config;
-    const std::string& file = flags.properties_file;
-    broker::Properties settings = TRY(parse_key_values(flags.properties, "--command-property"));
-    if (!file.empty()) settings.merge(TRY(os::read_client_file(file)));
-    config.dialing =
-        TRY(os::dialing_of(std::move(settings), file.empty() ? "--command-property" : file));
+    config.dialing = flags.dialing;
     config.client_id = flags.client_id.value_or("glasslog-cli");
     if (config.client_id.size() > protocol::string_bytes_max) {
         return Unexpected{InputError{"--client-id",
@@ -247,14 +263,13 @@ std::string security_advice(const client::ClientError& error, const ClientFlags&
         return "the broker logs the missing right; a user in super.users can grant it with: "
                "glasslog acl add";
     if (error.cause != client::Cause::unreachable) return {};
-    const auto config = cluster_config(flags);
-    if (config && !config->dialing.tls && error.symptom == rpc::Symptom::tls)
+    if (!flags.dialing.tls && error.symptom == rpc::Symptom::tls)
         return "use --command-config FILE, with security.protocol=SSL or SASL_SSL; see "
                "docs/how-to/secure.md";
     if (error.symptom == rpc::Symptom::tls)
         return "compare the settings of --command-config with those of the listener; see "
                "docs/how-to/secure.md";
-    const bool is_secure = config && config->dialing.tls && config->dialing.credentials;
+    const bool is_secure = flags.dialing.tls && flags.dialing.credentials;
     if (!is_secure && error.symptom == rpc::Symptom::closed_by_peer)
         return "the broker may have stopped; or its listener needs TLS or SASL: see "
                "docs/how-to/secure.md";

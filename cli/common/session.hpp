@@ -2,6 +2,7 @@
 
 // Shared by the commands that are Kafka clients: connection options, an event loop, error messages.
 
+#include "cli/common/client_settings.hpp"
 #include "cli/common/messages.hpp"
 #include "cli/common/options.hpp"
 #include "core/client/cluster.hpp"
@@ -25,6 +26,7 @@ struct ClientFlags {
     std::optional<std::string> client_id = {};
     std::string properties_file = {};
     std::vector<std::string> properties = {};  // KEY=VALUE; they override the file
+    os::Dialing dialing = {};                  // from both, once the command line is parsed
 };
 
 struct SessionConfig : client::ClusterConfig {
@@ -32,7 +34,7 @@ struct SessionConfig : client::ClusterConfig {
 };
 
 // --bootstrap-server, --request-timeout, --client-id, --command-config and --command-property.
-void add_client_flags(CLI::App& command, ClientFlags& flags);
+void add_client_flags(CLI::App& command, ClientFlags& flags, ClientRoles roles = {});
 
 Expected<SessionConfig, InputError> cluster_config(const ClientFlags& flags);
 

@@ -1,5 +1,6 @@
 // docs/reference/kafka-tools.md, from the tables in cli/kafka/tools.
 
+#include "cli/common/client_settings.hpp"
 #include "cli/kafka/tools/running.hpp"
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
@@ -16,11 +17,29 @@ prints what it prints. The image and the archive have links with these names. El
 name as the first word: `glasslog kafka-topics --list`.
 
 Each tool runs a [command of Glasslog](commands.md). An empty cell means that the option needs no
-counterpart, or that its meaning depends on the other options. A name without dashes is a property.
-The properties `security.protocol`, `ssl.*` and `sasl.*` apply to every tool that connects to a
-broker, and any other one gets a warning.
+counterpart, or that its meaning depends on the other options. A name without dashes is a property
+of the reader or the formatter of lines.
+
+## Client settings
+
+These tools and Glasslog's own commands take the same settings from `--command-config` and
+`--command-property`: those for [TLS and SASL](../how-to/secure.md), and the ones below. An option
+overrides its setting. A warning names each setting that has no effect on the command.
 
 )";
+
+std::string client_settings_table() {
+    std::vector<std::vector<std::string>> rows{{"Setting", "Option", "For"}};
+    for (const ClientSetting& one : client_settings()) {
+        rows.push_back(
+            {markdown::code(fmt::format("{}{}{}", one.key, one.on.empty() ? "" : "=", one.on)),
+             markdown::code(one.option),
+             one.roles.produces   ? "producers"
+             : one.roles.consumes ? "consumers"
+                                  : "all commands"});
+    }
+    return markdown::table(rows);
+}
 
 std::string spelling_table(std::span<const kafka::Spelling> spellings) {
     if (spellings.empty()) return {};
@@ -33,7 +52,7 @@ std::string spelling_table(std::span<const kafka::Spelling> spellings) {
 }  // namespace
 
 std::string kafka_tools_page() {
-    std::string page = kafka_tools_introduction;
+    std::string page = kafka_tools_introduction + client_settings_table();
     page += "## Connecting\n\n" + spelling_table(kafka::all_tools().front().spellings);
     for (const kafka::Tool& tool : kafka::all_tools()) {
         page += fmt::format("## {}\n\n", tool.name);

@@ -190,6 +190,8 @@ ExitCode run(ConsumeFlags flags) {
     // A member whose pipe is closed must still leave its group.
     const bool is_shared = flags.share.group || flags.share.acknowledge;
     if (flags.read.member.group || is_shared) os::survive_closed_output();
+    if (!flags.read.isolation && !flags.is_kafka_format && !is_shared)
+        flags.read.isolation = "read_committed";
     std::optional<schema::RegistryConfig> registry;
     if (flags.registry) {
         registry = {*flags.registry, Duration::milliseconds(flags.read.client.timeout_ms)};
@@ -290,9 +292,8 @@ void add_consume_command(CLI::App& app, Action& action) {
     command
         ->add_option("--isolation-level LEVEL",
                      flags->read.isolation,
-                     "read_uncommitted: all records. read_committed: skip aborted records, and "
-                     "stop at the first open transaction")
-        ->capture_default_str()
+                     "read_committed (default): skip aborted records, and stop at the first open "
+                     "transaction. read_uncommitted (default with --kafka-format): all records")
         ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
     command->add_flag("--create-topic",
                       flags->read.creates_topic,
@@ -300,7 +301,7 @@ void add_consume_command(CLI::App& app, Action& action) {
     add_member_flags(*command, flags->read.member);
     add_share_flags(*command, flags->share);
     add_output_flags(*command, *flags);
-    add_client_flags(*command, flags->read.client);
+    add_client_flags(*command, flags->read.client, {.consumes = true});
     command->footer(
         "Examples:\n"
         "  glasslog consume orders --from-beginning --exit-at-end\n"
@@ -308,7 +309,7 @@ void add_consume_command(CLI::App& app, Action& action) {
         "  glasslog consume orders --group billing --from-beginning --print-rebalances\n"
         "  glasslog consume 'orders.*' --regex --group audit --group-protocol consumer\n"
         "  glasslog consume jobs --share workers\n"
-        "  glasslog consume orders --from-beginning --isolation-level read_committed\n"
+        "  glasslog consume orders --from-beginning --isolation-level read_uncommitted\n"
         "  glasslog consume orders --schema-registry http://localhost:8081\n"
         "  glasslog consume orders --print-timestamp --key-separator :");
     command->callback([flags, &action] { action = [flags] { return run(*flags); }; });

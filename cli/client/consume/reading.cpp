@@ -75,8 +75,8 @@ public:
     ExitCode run_alone(const client::StartAt& start) {
         const auto partitions = prepare();
         if (!partitions) return fail(command_, partitions.error(), flags_.client);
-        client::ConsumerConfig config;
-        config.isolation = isolation_of(flags_);
+        client::ConsumerConfig config{.isolation = isolation_of(flags_),
+                                      .detects_truncation = true};
         if (std::holds_alternative<Offset>(start)) config.out_of_range = client::OutOfRange::fail;
         alone_.emplace(session_.runtime(), session_.config(), config);
         for (const client::TopicPartition& partition : *partitions) {
@@ -125,6 +125,7 @@ private:
         if (flags_.creates_topic) TRY(session_.request_topic(flags_.topic));
         auto partitions = TRY(find_partitions());
         if (flags_.stops_at_end) TRY(find_ends(partitions));
+        partitions_ = partitions;
         return partitions;
     }
 
@@ -180,10 +181,8 @@ private:
             readable = TRY(session_.wait<std::vector<client::ListedOffset>>(
                 [&](auto done) { admin.list_stable_offsets(partitions, std::move(done)); }));
         }
-        for (const client::ListedOffset& end : *ends)
-            high_watermarks_[end.partition] = end.offset;
-        for (const client::ListedOffset& end : readable)
-            ends_[end.partition] = end.offset;
+        lower_ends(high_watermarks_, *ends);
+        lower_ends(ends_, readable);
         return {};
     }
 
@@ -250,6 +249,8 @@ private:
             if (!records) return fail(command_, records.error(), flags_.client);
             report_resets();
             if (!deliver(*records)) return ExitCode::failed;
+            if (truncation_notice_.check(command_, consumer()) && flags_.stops_at_end)
+                ignore(find_ends(partitions_), "the ends stay as they are");
             follow_added_partitions();
             if (alone_) throttle_notice_.check(command_, alone_->cluster());
             const std::int64_t idle_ms = (now() - progress_at_).milliseconds();
@@ -258,6 +259,7 @@ private:
             if (idle_ms >= notice_delay.milliseconds()) {
                 explain_first_join();
                 explain_start();
+                explain_open_transactions();
                 report_storage_error();
             }
             if (idle_ms >= 2 * flags_.client.timeout_ms) warn_if_not_joined();
@@ -285,20 +287,28 @@ private:
         return fail(command_, *unavailable_error_, flags_.client);
     }
 
-    void explain_open_transactions() const {
-        client::PartitionSet hidden;
-        for (const auto& [partition, end] : high_watermarks_) {
-            const bool is_stable = ends_.at(partition) >= end;
-            if (!is_stable && consumer().position(partition).value_or(end) < end)
-                hidden.insert(partition);
-        }
-        if (hidden.empty()) return;
+    bool is_hidden(const client::TopicPartition& partition) const {
+        const std::optional<Offset> position = consumer().position(partition);
+        const auto end = ends_.find(partition);
+        if (!position) return false;
+        if (end != ends_.end())
+            return *position >= end->second && *position < high_watermarks_.at(partition);
+        return position >= consumer().last_stable_offset(partition) &&
+               position < consumer().high_watermark(partition);
+    }
+
+    void explain_open_transactions() {
+        if (isolation_of(flags_) != client::Isolation::read_committed) return;
+        client::PartitionSet hidden(partitions_.begin(), partitions_.end());
+        if (member_) hidden = member_->assignment();
+        std::erase_if(hidden, [this](const auto& partition) { return !is_hidden(partition); });
+        if (hidden.empty() || std::exchange(has_explained_transaction_, true)) return;
         print_notice(
             "glasslog {}: an open transaction hides the last records of {}\n"
             "  see: glasslog txn describe --topic {}\n",
             command_,
             partition_set_text(hidden),
-            flags_.topic);
+            hidden.begin()->topic);
     }
 
     bool deliver(const Records& records) {
@@ -395,6 +405,7 @@ private:
     ExitCode give_up() {
         report_outage(Duration());
         report_storage_error();
+        explain_open_transactions();
         warn_if_not_joined();
         if (is_outside_group()) return ExitCode::failed;
         if (!flags_.messages_max.has_value() && flags_.stops_at_end) return report_unread();
@@ -416,11 +427,13 @@ private:
     const RecordSink& sink_;
     std::optional<client::Consumer> alone_;  // one of these two
     std::optional<client::GroupConsumer> member_;
+    std::vector<client::TopicPartition> partitions_;  // those at the start
     client::GroupOffsets ends_;  // with read_committed, the last stable offsets
     client::GroupOffsets high_watermarks_;
     client::PartitionSet unavailable_;  // their ends could not be listed
     std::optional<client::ClientError> unavailable_error_;
     ThrottleNotice throttle_notice_;
+    TruncationNotice truncation_notice_;
     Instant started_at_ = Instant::never();
     Instant progress_at_;  // when the last record or rebalance arrived
     Instant outage_since_ = Instant::never();
@@ -433,11 +446,37 @@ private:
     bool has_reported_storage_ = false;
     bool has_explained_join_ = false;
     bool has_explained_start_ = false;
+    bool has_explained_transaction_ = false;
     bool has_warned_ = false;
     bool is_interrupted_ = false;
 };
 
 }  // namespace
+
+void lower_ends(client::GroupOffsets& ends, const std::vector<client::ListedOffset>& listed) {
+    for (const client::ListedOffset& one : listed) {
+        Offset& end = ends.try_emplace(one.partition, one.offset).first->second;
+        end = std::min(end, one.offset);
+    }
+}
+
+bool TruncationNotice::check(std::string_view command, const client::Consumer& consumer) {
+    const auto& truncations = consumer.counters().last_truncations;
+    if (printed_ == truncations) return false;
+    for (const auto& [partition, lost] : truncations) {
+        if (printed_[partition] == lost) continue;
+        print_notice(
+            "glasslog {}: {} was truncated, and has lost the records at offsets {} to {}\n"
+            "  reading continues at offset {}\n",
+            command,
+            partition.text(),
+            lost.first,
+            lost.end - 1,
+            lost.first);
+    }
+    printed_ = truncations;
+    return true;
+}
 
 void add_member_flags(CLI::App& command, MemberFlags& flags) {
     command.add_option("--group,-g NAME",
@@ -486,6 +525,7 @@ Expected<client::GroupConfig, InputError> member_config(const ReadFlags& flags) 
                                .instance_id = member.instance_id};
     if (!flags.is_from_beginning) config.fetching.out_of_range = client::OutOfRange::latest;
     config.fetching.isolation = isolation_of(flags);
+    config.fetching.detects_truncation = true;
     if (member.skips_commits) config.auto_commit_interval.reset();
     if (member.session_timeout_ms.has_value()) {
         config.session_timeout = Duration::milliseconds(*member.session_timeout_ms);

@@ -3,6 +3,7 @@
 // Reads a topic alone or in a group, for `glasslog consume` and `glasslog perf consume`.
 
 #include "cli/common/session.hpp"
+#include "core/client/admin/admin.hpp"
 #include "core/client/group/group_config.hpp"
 #include "core/client/records.hpp"
 
@@ -40,8 +41,8 @@ struct ReadFlags {
     std::optional<std::int64_t> timeout_ms;
     bool stops_at_end = false;
     bool creates_topic = false;
-    bool accepts_fewer = false;  // a timeout before messages_max is no failure
-    std::string isolation = "read_uncommitted";
+    bool accepts_fewer = false;             // a timeout before messages_max is no failure
+    std::optional<std::string> isolation;   // without it, read_uncommitted
     std::size_t poll_records_max = 10'000;  // no heartbeat is sent while the sink handles them
 };
 
@@ -59,6 +60,19 @@ using RecordSink = std::function<bool(const std::vector<client::ConsumedRecord>&
 
 // Runs until a limit of `flags` or a signal, and prints errors.
 ExitCode read_records(const std::string& command, const ReadFlags& flags, const RecordSink& sink);
+
+// Adds ends for --exit-at-end. One that is listed again after a truncation can only go back.
+void lower_ends(client::GroupOffsets& ends, const std::vector<client::ListedOffset>& listed);
+
+// Prints each truncation that a consumer has detected to standard error.
+class TruncationNotice {
+public:
+    // Returns true if there was a new one.
+    bool check(std::string_view command, const client::Consumer& consumer);
+
+private:
+    std::map<client::TopicPartition, client::Truncation> printed_;
+};
 
 // Prints to standard error. With `2>&1 | head`, fmt::print would throw before a member has left its
 // group.

@@ -28,12 +28,12 @@ Expected<void, InputError> check_share_flags(const ReadFlags& flags, const Share
     }
     if (flags.stops_at_end)
         return reject("a queue has no last record", "use --max-messages or --timeout");
-    if (flags.isolation == "read_uncommitted") return {};
+    if (!flags.isolation) return {};
     return reject(
         "the group has one isolation level for all its members",
-        fmt::format(
-            "set it with: glasslog config set --group {} share.isolation.level=read_committed",
-            *share.group));
+        fmt::format("set it with: glasslog config set --group {} share.isolation.level={}",
+                    *share.group,
+                    *flags.isolation));
 }
 
 client::AcknowledgeType acknowledge_type(const ShareFlags& share) {

@@ -257,7 +257,7 @@ void add_perf_produce(CLI::App& perf, Action& action) {
         ->capture_default_str()
         ->check(CLI::Range(0, 60'000));
     command->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_client_flags(*command, flags->client);
+    add_client_flags(*command, flags->client, {.produces = true});
     command->footer(
         "Examples:\n"
         "  glasslog perf produce orders --records 1000000 --batch-bytes 262144\n"
@@ -283,7 +283,7 @@ void add_perf_consume(CLI::App& perf, Action& action) {
         ->check(CLI::PositiveNumber);
     add_member_flags(*command, flags->read.member);
     command->add_flag("--json", flags->is_json, "Print a JSON object");
-    add_client_flags(*command, flags->read.client);
+    add_client_flags(*command, flags->read.client, {.consumes = true});
     command->footer(
         "Examples:\n"
         "  glasslog perf consume orders\n"

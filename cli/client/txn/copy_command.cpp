@@ -70,6 +70,7 @@ private:
     std::uint64_t record_count_ = 0;
     std::uint64_t transaction_count_ = 0;
     std::uint64_t reset_count_ = 0;
+    TruncationNotice truncation_notice_;
     bool has_doubts_ = false;  // a failed commit may have succeeded
     bool is_interrupted_ = false;
 };
@@ -89,8 +90,7 @@ Expected<void, ClientError> Copy::prepare() {
         partitions.push_back({source.name, index});
     const auto ends = TRY(session_.wait<std::vector<client::ListedOffset>>(
         [&](auto done) { admin.list_stable_offsets(partitions, std::move(done)); }));
-    for (const client::ListedOffset& end : ends)
-        ends_[end.partition] = end.offset;
+    lower_ends(ends_, ends);
     return {};
 }
 
@@ -146,6 +146,8 @@ void Copy::explain_wait() {
 }
 
 void Copy::report_resets() {
+    if (truncation_notice_.check(copy_command, processor_.consumer().consumer()))
+        ignore(prepare(), "the ends stay as they are");
     const std::uint64_t count = processor_.consumer().consumer().counters().reset_count;
     if (std::exchange(reset_count_, count) == count) return;
     fmt::print(stderr,
@@ -276,7 +278,7 @@ void add_copy_command(CLI::App& txn, Action& action) {
         ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
     add_protocol_flags(*command, flags->source.member);
     command->add_flag("--json", flags->is_json, "Print the summary as a JSON object");
-    add_client_flags(*command, flags->source.client);
+    add_client_flags(*command, flags->source.client, {.produces = true, .consumes = true});
     command->footer(
         "Each transaction has the copies and the offsets of the group. After a crash, run\n"
         "the same command again. Read the copy with --isolation-level read_committed.\n"

@@ -36,19 +36,11 @@ Expected<Translation, InputError> produce_lines(Call call) {
     return by_table(call);
 }
 
-// Only a group can follow a pattern. Like Kafka's, one that nobody has named commits nothing. A
-// file of properties serves many uses, so an option overrides it, and what needs a group can be
-// left over.
+// Only a group can follow a pattern. Like Kafka's, one that nobody has named commits nothing.
 Expected<Translation, InputError> consume_records(Call call) {
     if (call.has("--offset") && !call.has("--partition") && !call.is_hint)
         return Unexpected{InputError{"--offset", "no partition is named", "--partition N", {}}};
-    if (call.has("--group") || call.has("--partition")) call.properties.erase("group.id");
-    if (call.has("--offset")) call.properties.erase("auto.offset.reset");
-    if (call.has("--group") || call.properties.contains("group.id")) return by_table(call);
-    for (const char* key :
-         {"enable.auto.commit", "session.timeout.ms", "group.protocol", "group.instance.id"})
-        call.properties.erase(key);
-    if (call.has("--include"))
+    if (call.has("--include") && !call.has("--group") && !call.properties.contains("group.id"))
         call.other_words = {"--group",
                             fmt::format("console-consumer-{}",
                                         os::OsRandom().draw("consumer", "group") % 1'000'000'000),
@@ -154,11 +146,10 @@ Converted no_ephemeral_znode(const std::string& /*value*/) {
 
 // clang-format off
 constexpr Spelling connecting[] = {
-    {"--bootstrap-server --broker-list -b bootstrap.servers", value, "--bootstrap-server {}"},
+    {"--bootstrap-server --broker-list -b", value, "--bootstrap-server {}"},
     {"--zookeeper -z", value, "--zookeeper {}"},
     {"--command-config --producer.config --consumer.config -c", file, "--command-config {}"},
     {"--command-property --producer-property --consumer-property", property},
-    {"client.id", value, "--client-id {}"},
 };
 
 constexpr Spelling of_create[] = {
@@ -211,14 +202,10 @@ constexpr Spelling of_producer[] = {
     {"headers.key.separator", value, "--header-sign {}"},
     {"null.marker", value, "--null-marker {}"},
     {"ignore.error", value},
-    {"--request-required-acks acks", value, "--acks {}"},
-    {"--compression-codec compression.type", optional_value, "--compression {}", gzip_by_default},
-    {"--batch-size --max-partition-memory-bytes batch.size", value, "--batch-bytes {}",
-     at_least_one},
-    {"--timeout linger.ms", value, "--linger {}"},
-    {"delivery.timeout.ms", value, "--delivery-timeout {}"},
-    {"enable.idempotence=false", nothing, "--no-idempotent"},
-    {"partitioner.class", value, "--round-robin", if_round_robin},
+    {"--request-required-acks", value, "--acks {}"},
+    {"--compression-codec", optional_value, "--compression {}", gzip_by_default},
+    {"--batch-size --max-partition-memory-bytes", value, "--batch-bytes {}", at_least_one},
+    {"--timeout", value, "--linger {}"},
     {"--sync"},
     {"--max-block-ms", value, no_effect},
     {"--max-memory-bytes", value, no_effect},
@@ -233,16 +220,11 @@ constexpr Spelling of_consumer[] = {
     {"--include --whitelist", value, "--topic {} --regex", pattern_of_list},
     {"--partition", value, "--partition {}"},
     {"--offset", value, "--offset {}"},
-    {"--from-beginning auto.offset.reset=earliest", nothing, "--from-beginning"},
-    {"auto.offset.reset=latest"},
+    {"--from-beginning", nothing, "--from-beginning"},
     {"--max-messages", value, "--max-messages {}", unless_unset},
     {"--timeout-ms", value, "--timeout {}", unless_unset},
-    {"--isolation-level isolation.level", value, "--isolation-level {}"},
-    {"--group group.id", value, "--group {}"},
-    {"group.instance.id", value, "--instance-id {}"},
-    {"group.protocol=consumer", nothing, "--group-protocol consumer"},
-    {"session.timeout.ms", value, "--session-timeout {}"},
-    {"enable.auto.commit=false", nothing, "--no-commit"},
+    {"--isolation-level", value, "--isolation-level {}"},
+    {"--group", value, "--group {}"},
     {"--formatter-property --property", property},
     {"--formatter-config", file},
     {"--formatter", value, "", default_class_only},

@@ -148,16 +148,12 @@ Expected<void, InputError> add_words(const Spelling& spelling, std::string value
     return {};
 }
 
-bool is_of_security(std::string_view key) {
-    return key.starts_with("ssl.") || key.starts_with("sasl.") || key == "security.protocol";
-}
-
 Expected<void, InputError> add_property(const Call& call,
                                         const std::string& key,
                                         const std::string& value,
                                         Translation& out) {
     Words& line = out.commands.front();
-    if (is_of_security(key)) {
+    if (!is_of_lines(key)) {
         line.insert(line.end(), {"--command-property", key + '=' + value});
         return {};
     }

@@ -21,14 +21,14 @@ enum class Takes : std::uint8_t {
     nothing,
     value,
     optional_value,
-    property,  // KEY=VALUE, which is looked up in the same table
+    property,  // KEY=VALUE: looked up in the same table, or passed on if it is a client setting
     file,      // the path of a file with such properties
 };
 
 // As Spelling::ours, it makes the tool accept the option with a warning.
 inline constexpr std::string_view no_effect = "(no effect)";
 
-// An option such as "--topic", or a property such as "acks" or "print.key=true".
+// An option such as "--topic", or a property such as "key.separator" or "print.key=true".
 struct Spelling {
     std::string_view names;  // separated by spaces, the newest first
     Takes takes = Takes::nothing;

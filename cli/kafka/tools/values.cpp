@@ -108,12 +108,6 @@ Converted type_of_deserializer(const std::string& name) {
         "for Avro, JSON Schema and Protobuf, use: glasslog consume --schema-registry URL");
 }
 
-Converted if_round_robin(const std::string& name) {
-    if (short_class_name(name) == "RoundRobinPartitioner") return name;
-    if (short_class_name(name) == "DefaultPartitioner") return std::string();
-    return java_class_error(name, "choose the partition with: glasslog produce --partition N");
-}
-
 Converted default_class_only(const std::string& name) {
     if (short_class_name(name) == "DefaultMessageFormatter" ||
         short_class_name(name) == "LineMessageReader")

@@ -39,9 +39,6 @@ Converted special_time(const std::string& text);
 // Returns "int64" for the class LongDeserializer, and so on.
 Converted type_of_deserializer(const std::string& name);
 
-// Returns an empty text for a partitioner that does what ours does, and refuses an unknown one.
-Converted if_round_robin(const std::string& name);
-
 // Accepts only Kafka's default for formatting records or reading lines.
 Converted default_class_only(const std::string& name);
 

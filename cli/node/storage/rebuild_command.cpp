@@ -94,7 +94,9 @@ private:
     }
 
     Result read_ids(const client::ListedOffset& end, std::set<Uuid>& known) {
-        client::Consumer consumer(session_.runtime(), session_.config(), {});
+        client::Consumer consumer(session_.runtime(),
+                                  session_.config(),
+                                  {.detects_truncation = true});
         consumer.assign({{end.partition, client::Earliest{}}});
         const Duration poll_time = Duration::milliseconds(50);
         Duration silence;

@@ -12,7 +12,7 @@ SETTINGS = {"group.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions
             "transaction.state.log.num.partitions": 2,
             "group.consumer.min.heartbeat.interval.ms": 100,
             "group.consumer.heartbeat.interval.ms": 100}
-COMMITTED = "--from-beginning -e --isolation-level read_committed"
+COMMITTED = "--from-beginning -e"
 SHOP = "produce orders --transactional-id shop"
 
 
@@ -52,7 +52,8 @@ def commit_and_abort(client):
     assert "a line has more than" in report
 
     holds(client, "orders", [1, 2, 3])
-    assert "5" in client.stdout("consume orders --from-beginning -e").splitlines()
+    assert "5" in client.stdout("consume orders --from-beginning -e --isolation-level read_uncommitted").split()
+    assert "5" in client.stdout("consume orders --from-beginning -e --kafka-format").split()
     assert committed(client, "orders", "--group", "reader") == [1, 2, 3]
 
 
@@ -63,6 +64,8 @@ def describe_an_open_transaction(client):
     output = client(f"consume orders {COMMITTED}")
     assert "an open transaction hides the last records of orders:0" in output
     assert not {"7", "8"} & set(output.splitlines())
+    output = client("consume orders --from-beginning -n 4 --timeout 1500", code=1)
+    assert "an open transaction hides the last records of orders:0" in output
     stable, latest = client.stdout("offsets orders --partition 0").splitlines()[1].split()[2:4]
     assert int(latest) - int(stable) == 2
     assert "shop" in client("txn list --state Ongoing")
