@@ -141,6 +141,14 @@ bool is_shallow_json(std::string_view text) {
     return depth == 0;
 }
 
+std::string manifest_text(const Manifest& manifest) {
+    Json json;
+    json["format"] = manifest_format;
+    json["crc32c"] = manifest.checksum();
+    json["backup"] = saved_json(manifest);
+    return to_text(json) + "\n";
+}
+
 Unexpected<InputError> damaged_backup(const std::string& path, const std::string& why) {
     return {{path, "the backup is damaged: " + why, {}, "use another copy of it"}};
 }
@@ -185,11 +193,7 @@ void Manifest::trim_groups() {
 }
 
 Result<> write_manifest(const std::string& directory, const Manifest& manifest) {
-    Json json;
-    json["format"] = manifest_format;
-    json["crc32c"] = manifest.checksum();
-    json["backup"] = saved_json(manifest);
-    TRY(os::replace_file(directory + "/manifest.json", as_bytes(to_text(json) + "\n")));
+    TRY(os::replace_file(directory + "/manifest.json", as_bytes(manifest_text(manifest))));
     // A manifest that a restore would refuse must fail now, while the cluster still exists.
     TRY(read_manifest(directory));
     return {};
@@ -211,12 +215,13 @@ Result<Manifest> read_manifest(const std::string& directory) {
         return Unexpected{InputError{path, "unknown format", {}, "use the version that wrote it"}};
     Manifest manifest;
     load_saved(json["backup"], manifest);
-    if (json["crc32c"] != manifest.checksum()) return damaged_backup(path, "wrong checksum");
     for (const auto& [name, topic] : manifest.topics) {
         const auto is_illegal = [](char c) { return c == '/' || c <= ' ' || c > 'z'; };
         if (name == ".." || std::ranges::any_of(name, is_illegal) || topic.partitions.empty())
             return damaged_backup(path, "invalid topic");
     }
+    // The checksum alone would miss a change in the name of a member whose value is 0 or empty.
+    if (text != manifest_text(manifest)) return damaged_backup(path, "wrong checksum");
     return manifest;
 }
 

@@ -1,15 +1,15 @@
 // glasslog backup: copies a running cluster into a directory.
 //
-// It reads the offsets of the groups, then the high watermarks, and then the committed records
-// below those. All that a group has read or written before its commit is therefore in the backup.
+// It saves the committed records below the high watermarks, which can take hours. Then it reads the
+// offsets of the groups, catches up with the logs, and ends between transactions (cut.hpp). All
+// that a group has read or written before its commit is therefore in the backup.
 
 #include "cli/admin/maintenance/maintenance.hpp"
-#include "cli/client/backup/job.hpp"
+#include "cli/client/backup/source_log.hpp"
 #include "cli/common/commands.hpp"
 #include "core/base/encoding/crc32c.hpp"
 #include "core/base/internal_topics.hpp"
 #include "core/client/admin/group_admin.hpp"
-#include "core/client/consumer/fetcher.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/os/disk/directory_work.hpp"
 #include "core/os/io_error.hpp"
@@ -17,6 +17,7 @@
 #include "core/protocol/messages/configs/list_config_resources.hpp"
 
 #include <algorithm>
+#include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -119,6 +120,7 @@ Result<> find_all_groups(Job& job) {
 
 Result<> save_groups(Job& job) {
     using client::GroupAdmin;
+    job.manifest.groups.clear();
     TRY(job.persist([&] { return find_all_groups(job); }));
     for (auto& [id, group] : job.manifest.groups) {
         GroupAdmin admin(job.cluster, id);
@@ -137,129 +139,262 @@ Result<> save_groups(Job& job) {
     return {};
 }
 
-// Returns the ids of the topics, with which a Fetch cannot read a new topic of the same name.
-Result<std::map<std::string, Uuid>> save_topics(Job& job, const Words& wanted) {
-    std::map<std::string, Uuid> ids;
-    const auto topics = TRY(job.list_topics());
-    for (const client::TopicView& topic : topics) {
-        if (is_of_brokers(topic) ||
-            (!wanted.empty() && std::ranges::count(wanted, topic.name) == 0))
-            continue;
-        TRY(check_code(topic.error, topic.name));
-        ids[topic.name] = topic.id;
-        SavedTopic& saved = job.manifest.topics[topic.name];
-        saved.settings = TRY(settings_to_save(job, {topic.name}, ConfigSource::dynamic_topic));
-        saved.partitions.resize(topic.partitions.size());
-        // A partition has additional replicas while it is reassigned.
-        std::size_t replica_count = INT16_MAX;
-        for (const auto& [index, partition] : topic.partitions)
-            replica_count = std::min(replica_count, partition.replicas.size());
-        saved.replication_factor = static_cast<std::int16_t>(replica_count);
-    }
-    for (const std::string& name : wanted) {
-        if (!ids.contains(name)) TRY(check_code(WireError::unknown_topic_or_partition, name));
-    }
-    return ids;
+Result<SavedTopic> topic_to_save(Job& job, const client::TopicView& topic) {
+    TRY(check_code(topic.error, topic.name));
+    SavedTopic saved;
+    saved.settings = TRY(settings_to_save(job, {topic.name}, ConfigSource::dynamic_topic));
+    saved.partitions.resize(topic.partitions.size());
+    // A partition has additional replicas while it is reassigned.
+    std::size_t replica_count = INT16_MAX;
+    for (const auto& [index, partition] : topic.partitions)
+        replica_count = std::min(replica_count, partition.replicas.size());
+    saved.replication_factor = static_cast<std::int16_t>(replica_count);
+    return saved;
 }
 
-// The part of a log that remains to be saved.
-struct UnsavedRange {
-    TopicPartition at;
-    Uuid topic_id;
-    Offset next;
-    Offset end;
+void apply_change(const OffsetChange& change, Manifest& manifest) {
+    std::vector<SavedOffset>& offsets = manifest.groups[change.group].offsets;
+    const auto found = std::ranges::find(offsets, change.at, &SavedOffset::at);
+    const auto place = found == offsets.end() ? found : offsets.erase(found);
+    if (change.offset >= Offset(0)) offsets.insert(place, {change.at, *change.offset});
+}
+
+// Saves the topics and the groups.
+class Saver {
+public:
+    Saver(Job& job, const BackupFlags& flags) : job_(job), flags_(flags) {}
+
+    Result<> run() {
+        TRY(update_topics());
+        const auto ends =
+            TRY(job_.list_offsets(job_.manifest.partitions(), client::latest_timestamp));
+        // Only one of two backups into the same directory gets past this.
+        const std::string topics = flags_.directory + "/topics";
+        if (::mkdir(topics.c_str(), S_IRWXU) != 0)
+            return Unexpected{os::io_error(errno, topics, "create the directory")};
+        TRY(save_stable(ends));
+        TRY(job_.persist([this] { return finish(); }));
+        for (const auto& [at, file] : files_)
+            job_.manifest.at(at) = file.saved;
+        job_.manifest.trim_groups();
+        return {};
+    }
+
+private:
+    // The file of a partition. Only its first `size` bytes count, so a copy of this undoes a write.
+    struct File {
+        Cursor cursor;
+        SavedPartition saved = {};
+        std::uintmax_t size = 0;
+    };
+
+    using Layout = std::map<TopicPartition, Uuid>;
+    using Fill = std::function<Result<>(Cursor&, Batcher&)>;
+    using Ends = std::vector<client::ListedOffset>;
+
+    bool is_wanted(const client::TopicView& topic) const {
+        return !is_of_brokers(topic) &&
+               (flags_.topics.empty() || std::ranges::count(flags_.topics, topic.name) > 0);
+    }
+
+    // The partitions that a transaction of interest can write to.
+    Layout layout_of(const std::vector<client::TopicView>& topics) const {
+        Layout layout;
+        for (const client::TopicView& topic : topics) {
+            if (!is_wanted(topic) && topic.name != offsets_topic) continue;
+            for (const auto& [index, partition] : topic.partitions)
+                layout[{topic.name, index}] = topic.id;
+        }
+        return layout;
+    }
+
+    Result<> update_topics();
+    Result<> append(File& file, Offset end, const Fill& fill);
+    Result<> skip_expired(Cursor& cursor);
+    Result<> copy_stable(Cursor& cursor, Offset end, Batcher& batcher);
+    Result<> save_stable(const Ends& ends);
+    Result<> save_tails(const Cut& cut, const LogOffsets& ends);
+    Result<Ends> stable_ends(const std::vector<TopicPartition>& partitions);
+    Result<std::vector<Cursor>> tails_of_groups();
+    Result<> finish();
+
+    Job& job_;
+    const BackupFlags& flags_;
+    Layout layout_;
+    std::map<TopicPartition, File> files_;
+    bool may_read_offsets_ = true;   // the records of __consumer_offsets
+    bool has_transactions_ = false;  // in the last call of save_stable()
 };
 
-bool has_compacted_offsets(ByteView bytes, Offset next) {
-    while (const auto batch = protocol::BatchView::read(bytes)) {
-        if (batch->base_offset() > next || batch->record_count() <= batch->last_offset_delta())
-            return true;
-        next = batch->next_offset();
-        bytes = bytes.subspan(batch->size());
+// A transaction can write to a partition that is newer than the start of the backup.
+Result<> Saver::update_topics() {
+    const auto topics = TRY(job_.list_topics());
+    layout_ = layout_of(topics);
+    std::set<std::string> deleted;
+    for (const auto& [at, file] : files_) {
+        if (!layout_.contains(at) || layout_.at(at) != file.cursor.topic_id)
+            deleted.insert(at.topic);
     }
-    return false;
-}
-
-Result<client::FetchedBatches> fetch_unsaved(Job& job, UnsavedRange& range) {
-    protocol::FetchRequest request{.max_wait_ms = 100,
-                                   .min_bytes = 1,
-                                   .isolation_level = client::Isolation::read_committed};
-    request.topics = {{range.at.topic,
-                       range.topic_id,
-                       {{.partition = range.at.partition,
-                         .fetch_offset = range.next,
-                         .partition_max_bytes = 4 << 20}}}};
-    const NodeId leader = TRY(job.leader_of(range.at));
-    const auto response = TRY(job.send(leader, request));
-    const std::string place = fmt::format("{} at offset {}", range.at.text(), range.next);
-    TRY(check_code(response.error_code, place));
-    if (response.responses.empty() || response.responses[0].partitions.empty())
-        TRY(check_code(WireError::throttling_quota_exceeded, place));
-    const auto& found = response.responses[0].partitions[0];
-    TRY(check_code(found.error_code, place));
-    const Bytes bytes = found.records.value_or(Payload()).flatten();
-    // Suppose that the end is 10, and that compaction replaces offset 3 by offset 12 before we read
-    // it. Without a later end, the backup would have no value for that key.
-    if (has_compacted_offsets(bytes.view(), range.next))
-        range.end = std::max(range.end, found.last_stable_offset);
-    client::FetchedBatches batches(
-        bytes,
-        found.aborted_transactions.value_or(std::vector<client::FetchedBatches::Aborted>()));
-    if (batches.next_offset() > range.next) return batches;
-    if (found.last_stable_offset > range.next) TRY(check_code(WireError::request_timed_out, place));
-    // To stop here would lose the committed records that follow the open transaction.
-    return Unexpected{
-        Failure(client::refused(WireError::request_timed_out, "a transaction is open in " + place),
-                "allow more time with --wait MS, or abort it; see: glasslog txn list")};
-}
-
-Result<> skip_expired(Job& job, const BackupFlags& flags, UnsavedRange& range) {
-    const Offset start = TRY(job.list_offsets({range.at}, client::earliest_timestamp)).at(0).offset;
-    if (start <= range.next)
-        return Unexpected{range.at.text() + " has lost its newest records; back up again"};
-    const std::string loss =
-        fmt::format("offsets {} to {} of {} were deleted before the backup read them",
-                    range.next,
-                    start - 1,
-                    range.at.text());
-    if (!flags.allows_expired)
-        return Unexpected{loss + "; raise the retention, or accept this with --allow-expired"};
-    job.manifest.warnings.push_back(loss);
-    range.next = start;
+    for (const std::string& name : deleted) {
+        job_.manifest.topics.erase(name);
+        std::erase_if(files_, [&](const auto& file) { return file.first.topic == name; });
+        TRY(os::remove_tree(flags_.directory + "/topics/" + name));
+    }
+    for (const client::TopicView& topic : topics) {
+        const auto known = job_.manifest.topics.find(topic.name);
+        const bool is_known = known != job_.manifest.topics.end() &&
+                              known->second.partitions.size() == topic.partitions.size();
+        if (is_known || !is_wanted(topic)) continue;
+        SavedTopic saved = TRY(topic_to_save(job_, topic));
+        job_.manifest.topics[topic.name] = std::move(saved);
+    }
+    for (const std::string& name : flags_.topics) {
+        if (!job_.manifest.topics.contains(name))
+            TRY(check_code(WireError::unknown_topic_or_partition, name));
+    }
+    std::vector<TopicPartition> added = job_.manifest.partitions();
+    std::erase_if(added, [this](const TopicPartition& at) { return files_.contains(at); });
+    const Ends starts = TRY(job_.list_offsets(added, client::earliest_timestamp));
+    for (const client::ListedOffset& start : starts)
+        files_[start.partition] = {{start.partition, layout_[start.partition], start.offset}};
     return {};
 }
 
-Result<> save_partition(Job& job, const BackupFlags& flags, UnsavedRange range) {
-    const std::string path = path_of(flags.directory, range.at);
+Result<> Saver::append(File& file, Offset end, const Fill& fill) {
+    const std::string path = path_of(flags_.directory, file.cursor.at);
+    std::error_code error;
+    if (file.cursor.next >= end && std::filesystem::file_size(path, error) == file.size) return {};
     const std::string folder = path.substr(0, path.rfind('/'));
     TRY(os::make_directories(folder));
-    const os::Descriptor file = TRY(os::create_file(path));
-    SavedPartition& saved = job.manifest.at(range.at);
-    Batcher batcher(no_producer_id, [&](const Bytes& batch, Offset first, Offset end) -> Result<> {
-        saved = {saved.record_count + (end - first), crc32c(batch.view(), saved.crc)};
-        const auto written = os::write_all(file.get(), batch.view());
-        if (!written) return Unexpected{os::io_error(written.error().errno_value, path, "write")};
-        return {};
-    });
-    while (range.next < range.end) {
-        job.progress(
-            fmt::format("saving {}: offset {} of {}", range.at.text(), range.next, range.end));
-        auto batches = job.persist([&] { return fetch_unsaved(job, range); });
-        if (has_code(batches, WireError::offset_out_of_range)) {
-            TRY(skip_expired(job, flags, range));
-            continue;
-        }
-        if (!batches) return Unexpected{batches.error()};
-        while (range.next < range.end) {
-            std::deque<client::ConsumedRecord> records;
-            if (!TRY(batches->decode_next(range.at, batch_bytes_max, range.next, records))) break;
-            for (const client::ConsumedRecord& record : records)
-                TRY(batcher.add(record, record.offset));
-        }
-    }
+    const os::Descriptor out(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+    if (!out || ::ftruncate(out.get(), static_cast<off_t>(file.size)) != 0)
+        return Unexpected{os::io_error(errno, path, "create")};
+    File next = file;
+    Batcher batcher(
+        no_producer_id,
+        [&](const Bytes& batch, Offset first, Offset after) -> Result<> {
+            next.saved = {next.saved.record_count + (after - first),
+                          crc32c(batch.view(), next.saved.crc)};
+            next.size += batch.size();
+            const auto written = os::write_all(out.get(), batch.view());
+            if (!written)
+                return Unexpected{os::io_error(written.error().errno_value, path, "write")};
+            return {};
+        });
+    TRY(fill(next.cursor, batcher));
     TRY(batcher.flush());
-    if (::fsync(file.get()) != 0) return Unexpected{os::sync_error(errno, path)};
-    TRY(os::sync_directory_at(folder));
+    if (::fsync(out.get()) != 0) return Unexpected{os::sync_error(errno, path)};
+    if (file.size == 0) TRY(os::sync_directory_at(folder));
+    file = std::move(next);
+    return {};
+}
+
+Result<> Saver::skip_expired(Cursor& cursor) {
+    const Offset start =
+        TRY(job_.list_offsets({cursor.at}, client::earliest_timestamp)).at(0).offset;
+    if (start <= cursor.next) return truncated_log(cursor.at);
+    const std::string loss =
+        fmt::format("offsets {} to {} of {} were deleted before the backup read them",
+                    cursor.next,
+                    start - 1,
+                    cursor.at.text());
+    if (!flags_.allows_expired)
+        return Unexpected{loss + "; raise the retention, or accept this with --allow-expired"};
+    job_.manifest.warnings.push_back(loss);
+    cursor.next = start;
+    cursor.epoch = no_leader_epoch;
+    return {};
+}
+
+Result<> Saver::copy_stable(Cursor& cursor, Offset end, Batcher& batcher) {
+    const auto copy = [&](const log::BatchFacts& batch, const auto& records) -> Result<> {
+        has_transactions_ |= batch.is_transactional;
+        for (const client::ConsumedRecord& record : records)
+            TRY(batcher.add(record, record.offset));
+        return {};
+    };
+    for (;;) {
+        Result<> copied = read_stable(job_, cursor, end, copy);
+        if (!has_code(copied, WireError::offset_out_of_range)) return copied;
+        TRY(skip_expired(cursor));
+    }
+}
+
+Result<> Saver::save_stable(const Ends& ends) {
+    has_transactions_ = false;
+    for (const client::ListedOffset& end : ends) {
+        TRY(append(files_.at(end.partition), end.offset, [&](Cursor& cursor, Batcher& batcher) {
+            return copy_stable(cursor, end.offset, batcher);
+        }));
+    }
+    return {};
+}
+
+// Changes `files_` only if all tails are saved.
+Result<> Saver::save_tails(const Cut& cut, const LogOffsets& ends) {
+    std::map<TopicPartition, File> files = files_;
+    for (auto& entry : files) {
+        const TopicPartition& at = entry.first;
+        const auto fill = [&](Cursor& cursor, Batcher& batcher) {
+            const auto copy = [&](const log::BatchFacts& batch, const auto& records) -> Result<> {
+                if (batch.is_transactional &&
+                    !cut.includes(at, batch.producer_id, batch.base_offset))
+                    return {};
+                for (const client::ConsumedRecord& record : records)
+                    TRY(batcher.add(record, record.offset));
+                return {};
+            };
+            return read_tail(job_, cursor, ends.at(at), copy);
+        };
+        TRY(append(entry.second, ends.at(at), fill));
+    }
+    files_ = std::move(files);
+    return {};
+}
+
+Result<Saver::Ends> Saver::stable_ends(const std::vector<TopicPartition>& partitions) {
+    return job_.call<Ends>(&client::Admin::list_stable_offsets, job_.admin, partitions);
+}
+
+Result<std::vector<Cursor>> Saver::tails_of_groups() {
+    std::vector<TopicPartition> partitions;
+    for (const auto& [at, id] : layout_) {
+        if (at.topic == offsets_topic && may_read_offsets_) partitions.push_back(at);
+    }
+    std::vector<Cursor> tails;
+    const Ends ends = TRY(stable_ends(partitions));
+    for (const client::ListedOffset& end : ends)
+        tails.push_back({end.partition, layout_.at(end.partition), end.offset});
+    return tails;
+}
+
+// After a retriable error, this can begin again.
+Result<> Saver::finish() {
+    TRY(update_topics());
+    std::vector<Cursor> tails = TRY(tails_of_groups());
+    TRY(save_groups(job_));
+    const Ends stable = TRY(stable_ends(job_.manifest.partitions()));
+    TRY(save_stable(stable));
+    for (const auto& [at, file] : files_)
+        tails.push_back(file.cursor);
+    Cut cut;
+    const auto ends = find_cut(job_, tails, Duration::milliseconds(flags_.wait_ms), cut);
+    // Only the offsets of transactions need this right.
+    if (has_code(ends, WireError::topic_authorization_failed) &&
+        std::exchange(may_read_offsets_, false))
+        return finish();
+    if (!ends) return Unexpected{ends.error()};
+    if (!may_read_offsets_ && (has_transactions_ || cut.has_transactions())) {
+        return Unexpected{Failure(
+            client::refused(WireError::topic_authorization_failed, std::string(offsets_topic)),
+            "while transactions are written, a backup needs Read on this topic")};
+    }
+    const auto topics = TRY(job_.list_topics());
+    if (layout_of(topics) != layout_)
+        return check_code(WireError::request_timed_out, "topics are being created or deleted");
+    TRY(save_tails(cut, *ends));
+    for (const OffsetChange& change : cut.offset_changes())
+        apply_change(change, job_.manifest);
     return {};
 }
 
@@ -278,21 +413,8 @@ Result<> back_up(Job& job, const BackupFlags& flags) {
     if (has_code(acls, WireError::security_disabled)) acls = client::Acls();
     if (!acls) return Unexpected{acls.error()};
     if (flags.topics.empty()) TRY(save_cluster(job, *acls));
-    TRY(save_groups(job));
-    const auto ids = TRY(save_topics(job, flags.topics));
-    job.manifest.trim_groups();
-    const auto partitions = job.manifest.partitions();
-    const auto starts = TRY(job.list_offsets(partitions, client::earliest_timestamp));
-    const auto ends = TRY(job.list_offsets(partitions, client::latest_timestamp));
-    // Only one of two backups into the same directory gets past this.
-    const std::string topics = directory + "/topics";
-    if (::mkdir(topics.c_str(), S_IRWXU) != 0)
-        return Unexpected{os::io_error(errno, topics, "create the directory")};
-    for (std::size_t i = 0; i < partitions.size(); ++i) {
-        const TopicPartition& at = partitions[i];
-        TRY(save_partition(job, flags, {at, ids.at(at.topic), starts[i].offset, ends[i].offset}));
-    }
-    for (const std::string& folder : {topics, directory, directory + "/.."})
+    TRY(Saver(job, flags).run());
+    for (const std::string& folder : {directory + "/topics", directory, directory + "/.."})
         TRY(os::sync_directory_at(folder));
     return write_manifest(directory, job.manifest);
 }

@@ -5,10 +5,11 @@
 // offset n and sequence number n. So another run recognizes its topics and continues at their ends,
 // and the leader recognizes a batch that a killed run has left above the high watermark.
 
-#include "cli/client/backup/job.hpp"
+#include "cli/client/backup/retention.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/key_values.hpp"
 #include "core/client/admin/group_admin.hpp"
+#include "core/config/settings/replication.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/protocol/messages/partitions/produce.hpp"
 #include "core/protocol/messages/transactions/init_producer_id.hpp"
@@ -26,6 +27,8 @@ struct RestoreFlags : JobFlags {
     bool is_dry_run = false;
 };
 
+using Extents = std::map<std::string, Extent>;
+
 constexpr std::int64_t marked_ids_max = std::int64_t{1} << 38;
 
 // Adding a producer id to the result gives a mark. It has 24 bits of the checksum.
@@ -34,7 +37,7 @@ std::int64_t mark_base_of(const Manifest& manifest) {
 }
 
 // With these settings a topic accepts every record as it is, and deletes none.
-Settings settings_while_restoring(std::int64_t mark, const Settings& saved) {
+Settings settings_while_restoring(std::int64_t mark, const Settings& saved, const Extent& extent) {
     Settings lifted;
     lifted.emplace(settings::retention_bytes.key, std::to_string(mark));
     lifted.emplace(settings::retention_ms.key, "-1");
@@ -47,6 +50,15 @@ Settings settings_while_restoring(std::int64_t mark, const Settings& saved) {
     // Older brokers do not know this setting.
     const std::string decompressed(settings::max_decompressed_message_bytes.key);
     if (saved.contains(decompressed)) lifted[decompressed] = std::to_string(batch_bytes_max);
+    // A broker refuses a batch that is larger than a segment, and a local limit above the mark.
+    const auto number = [&saved](const auto& setting) {
+        const auto found = saved.find(std::string(setting.key));
+        return found == saved.end() ? 0 : std::strtoll(found->second.c_str(), nullptr, 10);
+    };
+    if (2 * extent.record_bytes > std::max<std::int64_t>(number(settings::segment_bytes), 1 << 20))
+        lifted.emplace(settings::segment_bytes.key, std::to_string(2 * batch_bytes_max));
+    if (number(settings::local_retention_bytes) == -1)
+        lifted.emplace(settings::local_retention_bytes.key, "-2");
     return lifted;
 }
 
@@ -68,32 +80,73 @@ Result<> select_saved_topics(Manifest& manifest, const Words& wanted) {
     return {};
 }
 
-Result<> adapt_manifest(Manifest& manifest, const RestoreFlags& flags) {
-    const auto lower_min_isr = [&](const std::string& owner, Settings& all) {
-        const auto found = all.find(std::string(settings::min_insync_replicas.key));
-        if (found == all.end() || !flags.replication_factor) return;
-        if (std::strtoll(found->second.c_str(), nullptr, 10) <= *flags.replication_factor) return;
-        manifest.warnings.push_back(
-            fmt::format("min.insync.replicas of {} is lowered from {} to {}",
-                        owner,
-                        found->second,
-                        *flags.replication_factor));
-        found->second = std::to_string(*flags.replication_factor);
-    };
-    const auto overrides = TRY(parse_key_values(flags.settings, "--config"));
+void lower_min_isr(Manifest& manifest,
+                   const std::string& owner,
+                   Settings& all,
+                   std::int16_t limit) {
+    const auto found = all.find(std::string(settings::min_insync_replicas.key));
+    if (found == all.end() || std::strtoll(found->second.c_str(), nullptr, 10) <= limit) return;
+    manifest.warnings.push_back(fmt::format("min.insync.replicas of {} is lowered from {} to {}",
+                                            owner,
+                                            found->second,
+                                            limit));
+    found->second = std::to_string(limit);
+}
+
+// A controller stores min.insync.replicas=1 by itself. If a restore wrote that value, it would
+// count as somebody's wish, and new topics would lose their safe default.
+void drop_automatic_min_isr(Settings& defaults) {
+    const std::string mark(settings::glasslog_min_insync_replicas_written.key);
+    const bool is_written = defaults.erase(mark) > 0;
+    const auto found = defaults.find(std::string(settings::min_insync_replicas.key));
+    if (!is_written && found != defaults.end() && found->second == "1") defaults.erase(found);
+}
+
+// Gives the topics no more replicas than the cluster can have, and keeps them writable.
+Result<> fit_replicas(Job& job, std::optional<std::int16_t> chosen) {
+    Manifest& manifest = job.manifest;
+    const auto existing = TRY(job.list_topics());
+    const auto broker_count = static_cast<std::int16_t>(
+        std::min<std::size_t>(job.cluster.view().brokers().size(), INT16_MAX));
+    std::optional<std::int16_t> limit = chosen;
     for (auto& [name, topic] : manifest.topics) {
-        topic.replication_factor = flags.replication_factor.value_or(topic.replication_factor);
-        lower_min_isr(name, topic.settings);
-        for (const auto& [key, value] : overrides)
-            topic.settings[key] = value;
+        std::int16_t count = chosen.value_or(std::min(topic.replication_factor, broker_count));
+        // An earlier run has created it, perhaps while more brokers were running.
+        const auto made = std::ranges::find(existing, name, &client::TopicView::name);
+        if (made != existing.end() && !made->partitions.empty())
+            count = static_cast<std::int16_t>(made->partitions.begin()->second.replicas.size());
+        if (!chosen && count >= topic.replication_factor) continue;
+        if (!chosen) {
+            manifest.warnings.push_back(
+                fmt::format("{} has {} instead of {}, because this cluster has fewer brokers",
+                            name,
+                            counted(static_cast<std::uint64_t>(count), "replica"),
+                            topic.replication_factor));
+        }
+        limit = topic.replication_factor = count;
+        lower_min_isr(manifest, name, topic.settings, count);
     }
-    if (manifest.cluster) lower_min_isr("the cluster", manifest.cluster->defaults);
-    if (manifest.cluster && flags.skips_acls) manifest.cluster->acls.clear();
+    if (manifest.cluster && limit)
+        lower_min_isr(manifest, "the cluster", manifest.cluster->defaults, *limit);
+    if (manifest.cluster) drop_automatic_min_isr(manifest.cluster->defaults);
     return {};
 }
 
+// Includes the header of a batch, in case the record has one of its own.
+std::int64_t stored_size_bound(const client::ConsumedRecord& record) {
+    const auto size_of = [](const std::optional<Bytes>& bytes) {
+        return bytes ? bytes->size() : 0;
+    };
+    std::size_t size =
+        protocol::batch_header_size + 32 + size_of(record.key) + size_of(record.value);
+    for (const client::Header& header : record.headers)
+        size += 10 + header.key.size() + size_of(header.value);
+    return static_cast<std::int64_t>(size);
+}
+
 // Reads all files, and replaces each offset of a group by the number of saved records before it.
-Result<> verify_and_renumber(Job& job, const std::string& directory) {
+Result<Extents> verify_and_renumber(Job& job, const std::string& directory) {
+    Extents extents;
     std::map<TopicPartition, std::multimap<Offset, Offset*>> offsets;
     for (auto& [id, group] : job.manifest.groups) {
         for (SavedOffset& one : group.offsets)
@@ -110,12 +163,20 @@ Result<> verify_and_renumber(Job& job, const std::string& directory) {
             ++next;
             return {};
         };
+        Extent& extent = extents[at.topic];
+        std::int64_t bytes = 0;
         TRY(read_records(path_of(directory, at), job.manifest.at(at), [&](const auto& record) {
+            const std::int64_t time_ms = record.timestamp.milliseconds();
+            const std::int64_t size = stored_size_bound(record);
+            bytes += size;
+            extent = {std::min(extent.oldest_ms, time_ms < 0 ? INT64_MAX : time_ms),
+                      std::max(extent.partition_bytes, bytes),
+                      std::max(extent.record_bytes, size)};
             return pass(record.offset);
         }));
         TRY(pass(Offset(INT64_MAX)));
     }
-    return {};
+    return extents;
 }
 
 // Returns no_producer_id if the topic has no mark of this restore.
@@ -165,7 +226,10 @@ Result<bool> inspect_target(Job& job, std::int64_t mark_base) {
     return true;
 }
 
-Result<ProducerId> create_marked_topic(Job& job, const std::string& name, std::int64_t mark_base) {
+Result<ProducerId> create_marked_topic(Job& job,
+                                       const std::string& name,
+                                       std::int64_t mark_base,
+                                       const Extent& extent) {
     const auto id = TRY(job.send(no_node, protocol::InitProducerIdRequest()));
     TRY(check_code(id.error_code, "a producer id"));
     const SavedTopic& saved = job.manifest.topics.at(name);
@@ -173,7 +237,8 @@ Result<ProducerId> create_marked_topic(Job& job, const std::string& name, std::i
                            static_cast<std::int32_t>(saved.partitions.size()),
                            saved.replication_factor};
     topic.configs = settings_while_restoring(mark_base + id.producer_id.value() % marked_ids_max,
-                                             saved.settings);
+                                             saved.settings,
+                                             extent);
     topic.configs.insert(saved.settings.begin(), saved.settings.end());
     auto created = job.once<client::CreatedTopic>(&client::Admin::create_topic, job.admin, topic);
     if (has_code(created, WireError::invalid_config))
@@ -230,12 +295,16 @@ Result<> restore_partition(Job& job,
     return batcher.flush();
 }
 
-Result<> restore_topics(Job& job, const std::string& directory, std::int64_t mark_base) {
+Result<> restore_topics(Job& job,
+                        const std::string& directory,
+                        std::int64_t mark_base,
+                        const Extents& extents) {
     std::map<std::string, ProducerId> producers;
     for (const auto& topic : job.manifest.topics) {
         job.progress("creating " + topic.first);
-        producers[topic.first] =
-            TRY(job.persist([&] { return create_marked_topic(job, topic.first, mark_base); }));
+        producers[topic.first] = TRY(job.persist([&] {
+            return create_marked_topic(job, topic.first, mark_base, extents.at(topic.first));
+        }));
     }
     const auto ends = TRY(job.list_offsets(job.manifest.partitions(), client::latest_timestamp));
     for (const client::ListedOffset& end : ends)
@@ -295,8 +364,9 @@ Result<> restore_backup(Job& job, const RestoreFlags& flags) {
     manifest = TRY(read_manifest(flags.directory));
     TRY(select_saved_topics(manifest, flags.topics));
     const std::int64_t mark_base = mark_base_of(manifest);
-    TRY(adapt_manifest(manifest, flags));
-    TRY(verify_and_renumber(job, flags.directory));
+    const Settings chosen = TRY(parse_key_values(flags.settings, "--config"));
+    if (manifest.cluster && flags.skips_acls) manifest.cluster->acls.clear();
+    const Extents extents = TRY(verify_and_renumber(job, flags.directory));
     if (flags.is_dry_run) return {};
     const bool is_finishing = TRY(inspect_target(job, mark_base));
     if (manifest.cluster && !manifest.cluster->acls.empty()) {
@@ -306,15 +376,27 @@ Result<> restore_backup(Job& job, const RestoreFlags& flags) {
                 "the backup has ACLs; set authorizer.class.name, or use --skip-acls";
         TRY(acls);
     }
-    if (!is_finishing) TRY(restore_topics(job, flags.directory, mark_base));
+    TRY(fit_replicas(job, flags.replication_factor));
+    for (auto& [name, topic] : manifest.topics) {
+        for (const auto& [key, value] : chosen)
+            topic.settings[key] = value;
+    }
+    if (!is_finishing) TRY(restore_topics(job, flags.directory, mark_base, extents));
+    std::map<std::string, Settings> final_settings;
+    for (const auto& [name, topic] : manifest.topics) {
+        Settings& own = final_settings[name] = topic.settings;
+        TRY(protect_records(job, name, extents.at(name), chosen, own));
+    }
     TRY(restore_groups(job));
     // Quotas and ACLs come after the records, which they could slow down or forbid.
     if (manifest.cluster) TRY(restore_cluster(job, *manifest.cluster));
     for (const auto& [name, topic] : manifest.topics) {
-        auto settled = restore_settings(job,
-                                        {name},
-                                        topic.settings,
-                                        settings_while_restoring(0, topic.settings));
+        Settings lifted = settings_while_restoring(0, topic.settings, extents.at(name));
+        // A new topic can have got a value of its own, which would hide the restored default.
+        const std::string min_isr(settings::min_insync_replicas.key);
+        if (manifest.cluster && manifest.cluster->defaults.contains(min_isr))
+            lifted.try_emplace(min_isr);
+        auto settled = restore_settings(job, {name}, final_settings.at(name), lifted);
         if (has_code(settled, WireError::topic_authorization_failed))
             settled.error().text =
                 "the restored ACLs forbid the last step, so the topics still have temporary "
@@ -334,7 +416,8 @@ void glasslog::cli::add_restore_command(CLI::App& app, Action& action) {
     command
         ->add_option("--replication-factor N",
                      flags->replication_factor,
-                     "Replicas of each partition; also lowers min.insync.replicas to N")
+                     "Replicas of each partition (default: as in the backup, or all brokers); also "
+                     "lowers min.insync.replicas to N")
         ->check(CLI::Range(1, INT16_MAX));
     command
         ->add_option("--config KEY=VALUE",
@@ -345,11 +428,12 @@ void glasslog::cli::add_restore_command(CLI::App& app, Action& action) {
     add_job_flags(*command, *flags);
     command->footer(
         "Records get new offsets, and groups continue at the same record. After an\n"
-        "interruption, run the same command again. See docs/how-to/back-up.md.\n"
+        "interruption, run the same command again. Where retention could soon delete\n"
+        "records, it is turned off, with a warning. See docs/how-to/back-up.md.\n"
         "Examples:\n"
         "  glasslog restore /backups/monday --dry-run\n"
-        "  glasslog restore /backups/monday -b new:9092 --replication-factor 1\n"
-        "  glasslog restore /backups/monday --topic orders --config retention.ms=-1\n"
+        "  glasslog restore /backups/monday -b new:9092\n"
+        "  glasslog restore /backups/monday --topic orders --config segment.ms=60000\n"
         "Exit codes: 0 success, 1 failure, 2 invalid input or a damaged backup.");
     const auto work = [flags](backup::Job& job) { return restore_backup(job, *flags); };
     command->callback([=, &action] {

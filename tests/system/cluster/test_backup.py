@@ -1,15 +1,20 @@
 """glasslog backup and restore. librdkafka writes the records, and compares the clusters."""
 import contextlib
+import itertools
 import json
 import os
+import re
 import shutil
 import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from kafka.record.util import calc_crc32c
 
+from harness.place import ROOT
 from harness.waiting import eventually
 
 AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -17,6 +22,8 @@ AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.Sta
 FAST = {"broker.session.timeout.ms": 2000, "broker.heartbeat.interval.ms": 200,
         "offsets.topic.num.partitions": 3, "transaction.state.log.num.partitions": 3,
         "log.cleaner.backoff.ms": 50}
+EAGER = {"log.retention.check.interval.ms": 100, "log.initial.task.delay.ms": 0}
+DAY_MS = 86_400_000
 
 
 def run(nodes, line, **more):
@@ -248,3 +255,164 @@ def test_names_that_are_not_utf8_are_kept(cluster, tmp_path):
     run(old, f"backup {tmp_path}/all")
     assert "3 groups" in run(new, f"restore {tmp_path}/all").stdout
     assert run(new, "group list", input=b"").stdout == run(old, "group list", input=b"").stdout
+
+
+def setting(nodes, topic, key):
+    """The value that the topic itself has, or None."""
+    found = re.search(rf"[ ,]{re.escape(key)}=([^,\s]+)", run(nodes, f"topic describe {topic} --kafka-format").stdout)
+    return found and found[1]
+
+
+def write_aged(nodes, topic, age_ms):
+    producer = client(Producer, nodes)
+    producer.produce(topic, b"value", b"key", timestamp=int(time.time() * 1000) - age_ms)
+    assert producer.flush(30) == 0
+
+
+@pytest.mark.quick
+def test_retention_does_not_delete_what_was_restored(cluster, tmp_path):
+    old = cluster(config={"log.retention.check.interval.ms": DAY_MS, "log.initial.task.delay.ms": DAY_MS})
+    new = cluster(config={**EAGER, "log.retention.hours": 48, "log.cleanup.policy": "compact"})
+    month = f"--config retention.ms={30 * DAY_MS}"
+    for topic, options, age_ms in [
+            ("expired", month, 31 * DAY_MS), ("expiring", month, 30 * DAY_MS - 60_000), ("young", month, DAY_MS),
+            ("inherits", "", 3 * DAY_MS), ("both", "--config cleanup.policy=compact,delete", 8 * DAY_MS),
+            ("table", "--config cleanup.policy=compact", 8 * DAY_MS),
+            ("packed", "--config retention.bytes=1100000 --config segment.bytes=1048576", 0)]:
+        run(old, f"topic create {topic} {options}")
+        write_aged(old, topic, age_ms)
+    run(old, "produce packed -z zstd --batch-bytes 4000000", input="x" * 3_000_000 + "\n")
+    run(old, "config set --topic packed compression.type=uncompressed")
+    run(old, f"backup {tmp_path}/all")
+
+    said = run(new, f"restore {tmp_path}/all").stdout
+
+    lifted = dict(re.findall(r"warning: (\w+) has retention.\w+=-1, .* set it back: glasslog (.*)", said))
+    assert set(lifted) == {"expired", "expiring", "inherits", "both", "packed"}
+    assert setting(new, "young", "retention.ms") == str(30 * DAY_MS)
+    assert setting(new, "young", "cleanup.policy") == "delete"
+    assert setting(new, "packed", "segment.bytes") == "1048576"
+    run(new, lifted["inherits"])
+    eventually(lambda: not read(new, "inherits"), "retention does not run")
+    for topic in "expired", "expiring", "young", "both", "table", "packed":
+        assert read(new, topic) == read(old, topic) != []
+    run(new, lifted["expiring"])
+    assert setting(new, "expiring", "retention.ms") == str(30 * DAY_MS)
+    run(new, "topic delete young")
+    said = run(new, f"restore {tmp_path}/all --topic young --config retention.ms=5").stdout
+    assert "retention.ms=5 may soon delete records of young" in said
+
+
+def test_tiered_topics_keep_their_restored_records(cluster, tmp_path):
+    tiers = {"remote.log.storage.system.enable": "true", "remote.log.manager.task.interval.ms": 100}
+    old, new = cluster(config=tiers), cluster(config={**tiers, **EAGER})
+    topics = {"moved": "local.retention.ms=1", "unlimited": "local.retention.bytes=-1",
+              "frozen": f"remote.log.copy.disable=true --config local.retention.ms={7 * DAY_MS}"}
+    for topic, options in topics.items():
+        run(old, f"topic create {topic} --config remote.storage.enable=true --config {options}")
+        write_aged(old, topic, 7 * DAY_MS - 600_000)
+    run(old, f"backup {tmp_path}/all")
+
+    run(new, f"restore {tmp_path}/all")
+
+    eventually(lambda: '"last_copied": 0' in run(new, "topic describe moved --json").stdout, "nothing is copied")
+    for topic in topics:
+        assert setting(new, topic, "retention.ms") == "-1"
+        assert read(new, topic) == read(old, topic) != []
+
+
+def test_a_replicated_topic_is_writable_on_a_lone_node(cluster, tmp_path):
+    old, new = cluster(3, FAST), cluster()
+    run(old, "topic create orders --replication-factor 3 --config min.insync.replicas=2")
+    run(old, "produce orders", input="old\n")
+    run(old, f"backup {tmp_path}/all")
+
+    assert "orders has 1 replica instead of 3" in run(new, f"restore {tmp_path}/all").stdout
+
+    run(new, "produce orders", input="new\n")
+    assert setting(new, "orders", "min.insync.replicas") == "1"
+    assert [one[1] for one in read(new, "orders")] == [b"old", b"new"]
+
+
+def test_a_restored_topic_follows_the_min_isr_of_its_cluster(cluster, tmp_path):
+    old, new = cluster(), cluster(3, FAST)
+    run(old, "topic create orders")
+    run(old, "config set --all-brokers min.insync.replicas=3")
+    run(old, f"backup {tmp_path}/all")
+
+    run(new, f"restore {tmp_path}/all --replication-factor 3")
+
+    eventually(lambda: setting(new, "orders", "min.insync.replicas") in (None, "3"), "the topic has its own value")
+
+
+@pytest.fixture
+def backup_of_1_0(tmp_path):
+    shutil.unpack_archive(ROOT / "tests/golden/backups/1.0.tar.gz", tmp_path)
+    return tmp_path / "backup"
+
+
+@pytest.mark.quick
+def test_a_backup_of_version_1_0_is_restored_whole(cluster, backup_of_1_0):
+    node = cluster(config=EAGER)
+
+    run(node, f"restore {backup_of_1_0}")
+
+    assert [one[:3] for one in read(node, "orders")] == [
+        (b"a", b"1", [("h", b"x")]), (b"b", b"2", [("h", b"x")]), (b"d", b"3", None)]
+    assert [one[:2] for one in read(node, "prices")] == [(b"tea", b"4"), (b"milk", None)]
+    assert [one[1] for one in read(node, "orders", group="billing")] == [b"3"]
+    assert "1048576" in run(node, "config describe --client importer").stdout
+    assert setting(node, "orders", "retention.ms") == "-1"
+
+
+def test_a_changed_bit_in_the_name_of_an_empty_member_is_noticed(glasslog, backup_of_1_0):
+    manifest = backup_of_1_0 / "manifest.json"
+    intact = manifest.read_bytes()
+    for name in b"share", b"users", b"warnings", b"acls":
+        manifest.write_bytes(intact.replace(name, bytes([name[0] ^ 2]) + name[1:]))
+        assert "damaged" in glasslog("restore", backup_of_1_0, "--dry-run", code=2).stderr
+
+
+def test_a_backup_under_load_has_only_whole_transactions(cluster, launch, tmp_path):
+    old, new, is_over = cluster(config={**FAST, "group.initial.rebalance.delay.ms": 0}), cluster(), threading.Event()
+    run(old, "topic create first --partitions 2")
+    run(old, "topic create last --config cleanup.policy=compact --config segment.ms=50 "
+             "--config min.cleanable.dirty.ratio=0")
+    run(old, "topic create copies --partitions 2")
+
+    def write(name):
+        producer = client(Producer, old, transactional_id=name, linger_ms=0, retry_backoff_ms=1)
+        producer.list_topics()
+        producer.init_transactions(30)
+        for number in itertools.takewhile(lambda _: not is_over.is_set(), itertools.count()):
+            producer.begin_transaction()
+            for topic, partition in ("first", 0), ("first", 1), ("last", 0):
+                producer.produce(topic, b"%s %d" % (name.encode(), number), name, partition)
+            producer.commit_transaction(30)
+
+    with ThreadPoolExecutor() as pool:
+        writers = [pool.submit(write, name) for name in "abcd"]
+        try:
+            launch(old, "txn copy --from first --to copies --group copier --transactional-id copier", None)
+            eventually(lambda: len(read(old, "copies")) > 20, "nothing is copied")
+            for number in range(3):
+                run(old, f"backup {tmp_path}/{number}")
+        finally:
+            is_over.set()
+        for writer in writers:
+            writer.result()
+
+    def values(topic, partition=0, group="none"):
+        return [one[1] for one in read(new, topic, partition, group)]
+
+    def newest(values):
+        return dict(value.split() for value in values)
+
+    for number in range(3):
+        run(new, f"restore {tmp_path}/{number}")
+        assert sorted(values("first", 0)) == sorted(values("first", 1))
+        assert newest(values("last")) == newest(values("first"))
+        for partition in 0, 1:
+            assert values("copies", partition) + values("first", partition, "copier") == values("first", partition)
+        for topic in "first", "last", "copies":
+            run(new, f"topic delete {topic}")
