@@ -41,13 +41,13 @@ public:
     // True if closing the window or the tab would lose something.
     bool has_unsaved_work() const { return problem_ || !refused_.empty(); }
 
-    // Documents with the same title are told apart by a number.
+    // A number distinguishes documents with the same title.
     const Bilingual& title() const { return title_; }
 
     // Says where the open document is kept, or why it is not.
     Phrase whereabouts() const;
 
-    // Returns what the user should be told, once.
+    // Returns a notice for the user, once.
     std::optional<Phrase> take_news();
 
 private:

@@ -210,10 +210,14 @@ void WorkshopScreen::rename(const std::string& typed_title) {
     if (editor_.draft()) editor_.edit(workshop::with_title(*editor_.draft(), title));
 }
 
-// The copy is the run on the stage. A text in the editor that has not run stays in the document.
+// The copy runs as the stage does. Other branches and a draft stay in the document, so the copy
+// needs them only if that cannot be saved.
 void WorkshopScreen::save_copy() {
     const Translator tr(navigator_.appearance().language);
-    navigator_.platform().save_scenario(workshop_->text(), file_name_for(tr(documents_.title())));
+    const bool is_only_copy = documents_.state() == Documents::State::unsaved;
+    navigator_.platform().save_scenario(
+        is_only_copy ? workshop_->document(editor_.draft()) : workshop_->text(),
+        file_name_for(tr(documents_.title())));
 }
 
 std::pair<std::string, Color> WorkshopScreen::caption(const Translator& tr) const {

@@ -218,6 +218,8 @@ TEST_F(DocumentTest, WorkThatCannotBeSavedIsAnnouncedAndKeptUntilItCan) {
     press("add-broker");
     EXPECT_THAT(app_.frame().announcement, HasSubstr("not saved: the disk is full"));
     EXPECT_EQ(control("document")->value, "Not saved");
+    use({"add-broker", "undo"});
+    EXPECT_THAT(shown(), ContainsRegex("#\\| branch[^\n]*add broker b3"));
 
     platform_.files.is_full = false;
     use({"document", "document/new", "document"});

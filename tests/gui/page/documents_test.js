@@ -141,7 +141,8 @@ asStudent("a reload keeps both branches, and redo", workshop, laptop, async (stu
 
 asStudent("a copy has what the stage shows, and neither a draft nor a picture", workshop, laptop, async (student) => {
     await student.press("script");
-    await student.fill("editor", "# unfinished ");
+    await (await student.control("editor")).type("# unfinished\n");
+    assert.match(await valueOf(student, "editor"), /unfinished/);
     await student.press("sheet/close");
     await use(student, "add-broker");
     await openFile(student, "picture.png", await student.tab.screenshot({ clip: { x: 0, y: 0, width: 40, height: 40 } }));

@@ -532,7 +532,9 @@ protected:
 TEST_F(SecureBrowserTest, ReadsWithALoginWhatTheAclsAllow) {
     create_orders(1);
     broker_.run("acl add --user ana --operation Read --topic orders");
-    browser_.emplace(broker_.secure_access("right"));
+    const ClusterAccess access = broker_.secure_access("right");
+    access.lock.set_locked(false);
+    browser_.emplace(access);
 
     open("Messages");
     EXPECT_TRUE(shows("Messages", {4}, "m0;"));
@@ -540,6 +542,7 @@ TEST_F(SecureBrowserTest, ReadsWithALoginWhatTheAclsAllow) {
     open("Send a message");
     choose("Topic", "orders");
     click("Send");
+    click("Write it");
     EXPECT_TRUE(reports("No ACL allows this to your user"));
 }
 

@@ -15,7 +15,9 @@
 #include <QApplication>
 #include <QClipboard>
 #include <QLineEdit>
+#include <QMessageBox>
 #include <QPlainTextEdit>
+#include <QTemporaryDir>
 #include <QTest>
 #include <QTextBlock>
 #include <QToolTip>
@@ -432,6 +434,26 @@ TEST_F(ShellTest, TheTallyOutlastsAnotherLessonAndStaysClosed) {
 
     EXPECT_EQ(control("choice/0").value, "votes: 1");
     EXPECT_EQ(control("votes").name, "Vote again");
+}
+
+TEST_F(ShellTest, ClosingAsksFirstIfTheFolderOfTheDocumentsCannotBeWritten) {
+    const QTemporaryDir home;
+    ASSERT_TRUE(QFile(home.filePath("a-file")).open(QIODevice::WriteOnly));
+    QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, home.path());
+    qputenv("XDG_DATA_HOME", home.filePath("a-file").toUtf8());
+    Settings settings(Memory::lasting);
+    qunsetenv("XDG_DATA_HOME");
+    Shell shell(course_, settings);
+    shell.resize(1366, 768);
+    shell.show();
+    ASSERT_TRUE(Script(shell, {}).play({"tab/1", "add-broker"}));
+    EXPECT_THAT(shell.show_screens().frame().announcement, HasSubstr("a-file"));
+
+    EXPECT_FALSE(shell.close());
+
+    const auto* const question = shell.findChild<QMessageBox*>();
+    ASSERT_NE(question, nullptr);
+    EXPECT_THAT(question->text().toStdString(), HasSubstr("is not saved"));
 }
 
 TEST_F(ShellTest, ALinkHasTheWholeScenario) {
