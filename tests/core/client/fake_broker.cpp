@@ -139,6 +139,22 @@ protocol::FetchResponse::Partition FakeBroker::read(const Log& log,
     result.high_watermark = Offset{log.end};
     result.error_code = order;
     const std::int64_t from = asked.fetch_offset.value();
+    if (order == WireError::none && asked.last_fetched_epoch != no_leader_epoch) {
+        if (asked.last_fetched_epoch > log.leader_epoch) {
+            result.error_code = WireError::offset_out_of_range;
+            return result;
+        }
+        protocol::FetchResponse::EpochEndOffset shared{LeaderEpoch{0}, Offset{0}};
+        for (const Bytes& batch : log.batches) {
+            const auto view = protocol::BatchView::read(batch.view());
+            if (view->leader_epoch() <= asked.last_fetched_epoch)
+                shared = {view->leader_epoch(), view->next_offset()};
+        }
+        if (shared.epoch < asked.last_fetched_epoch || shared.end_offset < asked.fetch_offset) {
+            result.diverging_epoch = shared;
+            return result;
+        }
+    }
     if (order == WireError::none && (from < log.start || from > log.end))
         result.error_code = WireError::offset_out_of_range;
     if (result.error_code != WireError::none) return result;

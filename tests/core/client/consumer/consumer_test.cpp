@@ -66,6 +66,36 @@ protected:
     std::unique_ptr<Consumer> consumer_;
 };
 
+TEST_F(ConsumerTest, GoesBackToItsOwnEndOfTheLastSharedEpoch) {
+    broker_.append(0, batch_of(0, 3));
+    const FakeBroker::Log shared = broker_.logs[0];
+    broker_.logs[0].leader_epoch = LeaderEpoch{1};
+    broker_.append(0, batch_of(100, 5));
+    make({.detects_truncation = true});
+    consumer_->assign({{partition_, Earliest{}}});
+    ASSERT_EQ(take(8).size(), 8U);
+
+    // The next leader has more records of epoch 0, and none of epoch 1.
+    broker_.logs[0] = shared;
+    broker_.append(0, batch_of(3, 2));
+    broker_.logs[0].leader_epoch = LeaderEpoch{2};
+    broker_.append(0, batch_of(5, 5));
+
+    EXPECT_EQ(take(7), numbers(3, 10));
+    EXPECT_EQ(consumer_->counters().last_truncations.at(partition_),
+              (Truncation{Offset{3}, Offset{8}}));
+}
+
+TEST_F(ConsumerTest, KeepsAnOffsetWhoseEpochNoLeaderHasHad) {
+    broker_.append(0, batch_of(0, 5));
+    make({.out_of_range = OutOfRange::latest, .detects_truncation = true});
+
+    consumer_->assign({{partition_, Offset{2}, LeaderEpoch{9}}});
+
+    EXPECT_EQ(take(3), numbers(2, 5));
+    EXPECT_TRUE(consumer_->counters().last_truncations.empty());
+}
+
 TEST_F(ConsumerTest, ReadsEveryCodecFromTheBeginning) {
     using protocol::Compression;
     int next = 0;
