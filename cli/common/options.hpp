@@ -103,7 +103,7 @@ public:
     // program. It may supply options. It returns false after it has printed an error.
     void on_parsed(std::function<bool(const std::string& name)> complete);
 
-    // These take one name of an option, such as "--group". is_given() is false if there is none.
+    // These take one name of an option, such as "--group". An unknown one is not given.
     bool has_option(const std::string& name) const;
     bool is_given(const std::string& name) const;
 

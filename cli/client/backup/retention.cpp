@@ -49,7 +49,7 @@ Result<Inherited> inherited_settings(Job& job, const std::string& topic) {
     return inherited;
 }
 
-// Returns the limit that applies, unless there is none.
+// Returns the least limit that applies. It is empty if retention is off.
 std::optional<std::int64_t> limit_of(const settings::TopicSetting<std::int64_t>& setting,
                                      const Settings& own,
                                      Inherited& inherited) {

@@ -10,8 +10,8 @@ namespace glasslog::cli::backup {
 // What the saved records of a topic are like. The sizes are upper bounds, without compression.
 struct Extent {
     std::int64_t oldest_ms = INT64_MAX;  // among the records that have a timestamp
-    std::int64_t partition_bytes = 0;    // of the largest partition
-    std::int64_t record_bytes = 0;       // of the largest record
+    std::int64_t partition_bytes = 0;    // The largest partition has this size.
+    std::int64_t record_bytes = 0;       // The largest record has this size.
 };
 
 // Changes `final_settings`, with which the existing topic is to be left, and adds a warning for

@@ -14,7 +14,7 @@ struct Cursor {
     TopicPartition at;
     Uuid topic_id;  // with it, a Fetch cannot read a new topic of the same name
     Offset next;
-    LeaderEpoch epoch = no_leader_epoch;  // of the batch before `next`; it reveals a truncation
+    LeaderEpoch epoch = no_leader_epoch;  // The batch before `next` has it.
 };
 
 // A marker and a batch that read_committed skips have no records.
