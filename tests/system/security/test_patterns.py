@@ -35,11 +35,11 @@ class Member:
 
     def beat(self):
         response = self.ask("ConsumerGroupHeartbeat", 1, self.fields)
-        self.fields["MemberEpoch"] = response["MemberEpoch"]
+        self.fields |= {"MemberEpoch": response["MemberEpoch"], "RebalanceTimeoutMs": -1}
         if response["Assignment"] is not None:
             self.fields["TopicPartitions"] = response["Assignment"]["TopicPartitions"]
             self.partition_count = sum(len(topic["Partitions"]) for topic in self.fields["TopicPartitions"])
-        return response["MemberEpoch"], self.partition_count
+        return response["MemberEpoch"], self.partition_count, response["Assignment"]
 
 
 @pytest.fixture
@@ -59,13 +59,22 @@ def settle(members, partition_counts):
 
 @pytest.mark.quick
 @pytest.mark.parametrize("has_insider", [False, True])
-def test_the_epochs_do_not_show_whether_a_hidden_topic_matches(node, has_insider):
+def test_the_responses_do_not_show_whether_a_hidden_topic_matches(node, has_insider):
     def observe(group, pattern):
         insiders = [Member(node, INSIDER, group, "other")] * has_insider
         outsider = Member(node, OUTSIDER, group, pattern)
         return [member.beat() for _ in range(4) for member in (*insiders, outsider)]
 
     assert observe("hit", "secret-p.*") == observe("miss", "secret-q.*")
+
+
+def test_the_epoch_does_not_show_that_a_hidden_topic_has_grown(node):
+    outsider = Member(node, OUTSIDER, "watching", "secret.*")
+    epoch = [outsider.beat()[0] for _ in range(3)][-1]
+
+    node.run("topic", "alter", "secret-plan", "--partitions", "6")
+
+    assert [outsider.beat()[0] for _ in range(3)] == [epoch] * 3
 
 
 def test_hidden_partitions_go_to_those_who_may_see_them(node):

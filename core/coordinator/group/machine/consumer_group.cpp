@@ -39,8 +39,9 @@ bool may_describe(const Step& step, const Viewer& viewer, const std::string& top
 }
 
 // An expression matches only what one of its subscribers may describe. It is not enough to leave
-// the other topics out of the responses: the epoch would show whether "secret-a.*" matches any, and
-// so spell out their names. A subscriber whose rights are not known yet keeps the last matches.
+// the other topics out of the responses: epochs and repeated assignments would show whether
+// "secret-a.*" matches any, and so spell out their names. A subscriber whose rights are not known
+// yet keeps the last matches.
 std::vector<std::string> visible_matches(const Step& step, const std::string& regex) {
     const Group& group = step.group;
     std::vector<std::string> topics = matching_topics(regex, step.context.image);
