@@ -1,5 +1,6 @@
 #include "cli/node/verify/compare_replicas.hpp"
 
+#include "cli/node/verify/compare_keys.hpp"
 #include "cli/node/verify/replica_reader.hpp"
 #include "core/protocol/batch/record_batch.hpp"
 
@@ -8,6 +9,9 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <set>
+#include <tuple>
 #include <utility>
 
 namespace glasslog::cli {
@@ -21,8 +25,8 @@ struct BatchDigest {
     LeaderEpoch epoch;
     std::uint32_t crc = 0;
     std::int32_t record_count = 0;
-    bool has_delete_horizon = false;
     bool is_intact = true;
+    BatchContent content = {};  // only if the log may be compacted
 };
 
 // What one replica has returned from some offset on.
@@ -38,14 +42,26 @@ const BatchDigest* batch_at(const ReplicaWindow& window, Offset base) {
     return found == window.batches.end() ? nullptr : &found->second;
 }
 
-// Each replica is compacted at its own time. It can lack a batch or some of its records, and it has
-// its own delete horizon.
+// Each replica is compacted at its own time. It can lack a batch or some of its records, which
+// KeyComparison judges, and the timestamps in a header depend on the passes that have rewritten it.
 bool do_batches_agree(const BatchDigest* a, const BatchDigest* b, bool is_compacted) {
     if (a == nullptr || b == nullptr) return is_compacted || a == b;
     if (a->end != b->end || a->epoch != b->epoch) return false;
-    const bool is_rewritten =
-        a->record_count != b->record_count || a->has_delete_horizon || b->has_delete_horizon;
-    return a->crc == b->crc || (is_compacted && is_rewritten);
+    return a->crc == b->crc || (is_compacted && do_common_records_agree(a->content, b->content));
+}
+
+// An empty batch proves nothing, because --accept-loss leaves those, too.
+bool shows_compaction(const protocol::BatchView& batch, Offset expected) {
+    const bool is_thinned =
+        batch.record_count() > 0 && batch.record_count() <= batch.last_offset_delta();
+    return is_thinned || batch.has_delete_horizon() || batch.base_offset() > expected;
+}
+
+bool has_policy(const std::vector<client::ConfigEntry>& entries, std::string_view policy) {
+    return std::ranges::any_of(entries, [policy](const client::ConfigEntry& entry) {
+        return entry.name == "cleanup.policy" &&
+               entry.value.value_or("").find(policy) != std::string::npos;
+    });
 }
 
 class ReplicaComparison {
@@ -66,10 +82,8 @@ public:
                 TRY(reader_.session().wait<std::vector<client::ConfigEntry>>([&](auto done) {
                     reader_.admin().describe_configs({topic.name}, std::move(done));
                 }));
-            is_compacted_ = std::ranges::any_of(entries, [](const client::ConfigEntry& entry) {
-                return entry.name == "cleanup.policy" &&
-                       entry.value.value_or("").find("compact") != std::string::npos;
-            });
+            is_compacting_ = has_policy(entries, "compact");
+            is_deleting_ = !is_compacting_ || has_policy(entries, "delete");
             for (const auto& [index, view] : topic.partitions) {
                 partition_ = {topic.name, index};
                 compare(view.replicas, view.isr);
@@ -80,18 +94,22 @@ public:
 
 private:
     Expected<ReplicaWindow, ClientError> fetch(NodeId node, Offset from) {
+        from = std::max(from, starts_.at(node));
         const ReplicaBatches fetched = TRY(reader_.fetch(node, partition_, from));
         ReplicaWindow window{{}, fetched.high_watermark};
         ByteView rest = fetched.records.view();
+        Offset expected = from;
         while (const auto batch = protocol::BatchView::read(rest)) {
             // A flipped bit in an offset must neither overflow nor keep the comparison in place.
             const Offset base = std::clamp(batch->base_offset(), Offset(0), Offset(INT64_MAX / 2));
-            window.batches[base] = {std::max(base + batch->last_offset_delta(), from) + 1,
-                                    batch->leader_epoch(),
-                                    batch->crc(),
-                                    batch->record_count(),
-                                    batch->has_delete_horizon(),
-                                    batch->is_crc_right()};
+            BatchDigest& digest = window.batches[base];
+            digest = {std::max(base + batch->last_offset_delta(), from) + 1,
+                      batch->leader_epoch(),
+                      batch->crc(),
+                      batch->record_count(),
+                      batch->is_crc_right()};
+            if (keys_ && digest.is_intact) digest.content = content_of(*batch);
+            has_seen_compaction_ |= shows_compaction(*batch, std::exchange(expected, digest.end));
             report_.bytes += batch->size();
             ++report_.batch_count;
             rest = rest.subspan(batch->size());
@@ -99,21 +117,62 @@ private:
         return window;
     }
 
-    void compare(std::vector<NodeId> replicas, const std::vector<NodeId>& isr) {
+    // Compaction goes on during a reading, so only what two readings find in the keys is reported.
+    void compare(const std::vector<NodeId>& replicas, const std::vector<NodeId>& isr) {
         ++report_.log_count;
-        Offset from{0};
+        std::vector<VerifyFinding> earlier = std::exchange(report_.findings, {});
+        const VerifyReport before = report_;
+        const auto read_with = [&](std::optional<KeyComparison> keys) {
+            report_ = before;
+            keys_ = std::move(keys);
+            return read(replicas, isr);
+        };
+        const auto judge_keys = [&] {
+            const auto complete = read_with(KeyComparison(is_compacting_, keys_->open_keys()));
+            return keys_->differences(complete);
+        };
+        has_seen_compaction_ = false;
+        const bool needs_keys = is_compacting_ && replicas.size() > 1;
+        if (!needs_keys) read_with(std::nullopt);
+        // The topic may have had another cleanup.policy.
+        if (needs_keys || (has_seen_compaction_ && !report_.findings.empty()))
+            read_with(KeyComparison(is_compacting_));
+        const auto suspected =
+            keys_ && !keys_->is_settled() ? judge_keys() : std::set<KeyDifference>();
+        for (const KeyDifference& one : suspected.empty() ? suspected : judge_keys()) {
+            if (suspected.contains(one))
+                add_difference(one.node, one.offset, one.offset + 1, one.reason);
+        }
+        earlier.insert(earlier.end(), report_.findings.begin(), report_.findings.end());
+        report_.findings = std::move(earlier);
+    }
+
+    // Returns the first offset to compare. Retention runs on each replica at its own time, but
+    // without it, a replica that begins later lacks records.
+    Offset find_starts(std::vector<NodeId>& replicas) {
+        starts_.clear();
+        std::optional<Offset> from;
         std::erase_if(replicas, [&](NodeId node) {
             const auto start = reader_.local_start(node, partition_);
-            if (start) from = std::max(from, *start);
             if (!start) give_up(node, no_offset, start.error());
-            return !start;
+            if (!start) return true;
+            starts_[node] = *start;
+            if (!from || (is_deleting_ ? *start > *from : *start < *from)) from = *start;
+            return false;
         });
+        return from.value_or(Offset(0));
+    }
+
+    // Returns the replicas that were compared to the end.
+    std::vector<NodeId> read(std::vector<NodeId> replicas, const std::vector<NodeId>& isr) {
+        Offset from = find_starts(replicas);
         // The end is that of the first round, so that producers cannot prolong the comparison.
         Offset end{INT64_MAX};
         while (from < end && !replicas.empty()) {
             progress_(partition_.text(), report_);
             const Offset asked = from;
             const ReplicaWindows windows = fetch_all(replicas, from);
+            if (from != asked && keys_) keys_->skip();
             if (from != asked) continue;
             Offset upto = end;
             for (const auto& [node, window] : windows) {
@@ -128,6 +187,26 @@ private:
             from = std::max(from, upto);
             if (from < end) drop_exhausted(replicas, windows, from);
         }
+        if (!keys_) return replicas;
+        for (const NodeId node : replicas)
+            read_successors(node, from);
+        keys_->finish();
+        return replicas;
+    }
+
+    // A replica compacts up to its own high watermark, which can be beyond the compared range.
+    void read_successors(NodeId node, Offset from) {
+        const std::pair counted(report_.batch_count, report_.bytes);
+        for (Offset end{INT64_MAX}; from < end;) {
+            const auto window = fetch(node, from);
+            if (!window || window->batches.empty()) break;
+            end = std::min(end, window->high_watermark);
+            for (const auto& [base, batch] : window->batches) {
+                if (base < end) keys_->see_later(batch.content);
+                from = std::max(from, batch.end);
+            }
+        }
+        std::tie(report_.batch_count, report_.bytes) = counted;
     }
 
     // A replica that is out of sync must not end the comparison of the others.
@@ -179,16 +258,20 @@ private:
             }
         }
         for (const auto& [base, end] : all) {
+            std::map<NodeId, const BatchContent*> copies;
             for (const auto& [node, window] : windows) {
                 std::string reason = difference_of(node, windows, base);
                 if (!reason.empty()) add_difference(node, base, end, std::move(reason));
+                const BatchDigest* const own = batch_at(window, base);
+                copies[node] = own == nullptr ? nullptr : &own->content;
             }
+            if (keys_) keys_->see(base, copies);
         }
     }
 
     // Only --accept-loss leaves an empty batch in a topic that is not compacted.
     bool is_given_up(const BatchDigest* batch) const {
-        return !is_compacted_ && batch != nullptr && batch->record_count == 0;
+        return !keys_ && batch != nullptr && batch->record_count == 0;
     }
 
     // Blames a replica unless more than half of them agree with it. Those that have given the
@@ -200,10 +283,10 @@ private:
         std::size_t voter_count = 0;
         for (const auto& [other, window] : windows) {
             const BatchDigest* const theirs = batch_at(window, base);
-            if (theirs == nullptr ? is_compacted_ : !theirs->is_intact) continue;
+            if (theirs == nullptr ? keys_.has_value() : !theirs->is_intact) continue;
             if (is_given_up(theirs)) continue;
             ++voter_count;
-            if (!do_batches_agree(own, theirs, is_compacted_)) others.push_back(other);
+            if (!do_batches_agree(own, theirs, keys_.has_value())) others.push_back(other);
         }
         if (others.empty() || 2 * others.size() < voter_count) return {};
         const char* const how = own == nullptr     ? "missing, unlike on"
@@ -232,7 +315,11 @@ private:
     ReplicaReader reader_;
     const VerifyProgress& progress_;
     client::TopicPartition partition_;
-    bool is_compacted_ = false;
+    bool is_compacting_ = false;  // by the topic's cleanup.policy
+    bool is_deleting_ = true;
+    bool has_seen_compaction_ = false;
+    std::map<NodeId, Offset> starts_;
+    std::optional<KeyComparison> keys_;  // while the log is read as a compacted one
     VerifyReport report_;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 
 // Compares the replicas of a running cluster, batch by batch, below their common high watermark.
+// Those of a compacted topic are also compared key by key (compare_keys.hpp).
 
 #include "cli/common/session.hpp"
 #include "cli/node/verify/findings.hpp"
