@@ -60,7 +60,7 @@ void Replica::note_read_error(const IoError& error) {
 ReplicaSetup Replica::setup_of_successor() const {
     ReplicaSetup next = setup_;
     next.how.shutdown = storage::Shutdown::unclean;
-    next.how.is_synced = false;
+    next.how.is_synced = next.how.is_start_exact = false;
     if (!partition_) return next;
     next.how.recovery_point = recovery_point();
     next.high_watermark = known_high_watermark();

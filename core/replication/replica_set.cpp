@@ -73,6 +73,12 @@ bool may_be_on_failed_disk(const ReplicaOptions& options,
            is_member(partition.isr, options.node) || partition.leader == no_node;
 }
 
+// Kafka saves a log start only if it is not the base of the first segment.
+bool has_saved_start(const storage::OpenedDirectory& opened, const storage::PartitionName& name) {
+    constexpr auto kind = static_cast<std::size_t>(storage::CheckpointKind::log_start);
+    return opened.checkpoints.at(kind).contains(name);
+}
+
 // Tells the only replica of a partition which records it has had, in case they are lost.
 void expect_lost_records(const metadata::Image& image, ReplicaSetup& setup) {
     const storage::OpenedDirectory* const opened = setup.options.opened.get();
@@ -289,6 +295,7 @@ void ReplicaSet::add(const Topic& topic,
         if (!was_clean) setup.how.shutdown = storage::Shutdown::unclean;
         setup.how.recovery_point = folder->recovery_point;
         setup.how.log_start = folder->log_start;
+        setup.how.is_start_exact = was_clean && has_saved_start(*options_.opened, name);
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
         setup.how.is_foreign = folder->is_foreign;

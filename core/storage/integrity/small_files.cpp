@@ -33,6 +33,14 @@ Expected<void, IoError> unless_full(Expected<void, IoError> outcome) {
     return outcome;
 }
 
+// A log without a line begins at 0 if Glasslog has written the file. For Kafka, it begins at its
+// first segment.
+void add_zero_starts(SmallFiles::Checkpoints& all) {
+    static_assert(CheckpointKind::recovery_point < CheckpointKind::log_start, "it is read first");
+    for (const auto& [name, end] : all.at(static_cast<std::size_t>(CheckpointKind::recovery_point)))
+        all.at(static_cast<std::size_t>(CheckpointKind::log_start)).emplace(name, Offset(0));
+}
+
 }  // namespace
 
 SmallFiles::SmallFiles(const runtime::Runtime& runtime, std::string path)
@@ -139,6 +147,8 @@ void SmallFiles::take_clean_marker(runtime::IoDone<std::optional<BrokerEpoch>> d
         } else if (pair->file) {
             if (const auto decoded = decode_clean_shutdown(pair->file->view())) epoch = *decoded;
         }
+        // Kafka leaves the copy as it is, and its own marker has a later epoch, or none.
+        has_own_marker_ = verdict.state == PairState::intact && epoch >= BrokerEpoch(0);
         runner_.run(run_in_order(remove_pair(path)),
                     [epoch, done = std::move(done)](Expected<void, IoError> removed) mutable {
                         if (!removed) return done(Unexpected{std::move(removed).error()});
@@ -185,6 +195,8 @@ void SmallFiles::read_checkpoint(std::size_t index,
         const auto kind = static_cast<CheckpointKind>(index);
         all.at(index) = offsets_of(kind, *verdict);
         const OffsetCheckpoint offsets = all.at(index);
+        const bool is_intact = verdict->state == PairState::intact && verdict->content;
+        if (kind == CheckpointKind::log_start && is_intact && has_own_marker_) add_zero_starts(all);
         auto next = [this, index, all = std::move(all), done = std::move(done)](
                         Expected<void, IoError> written) mutable {
             if (!unless_full(written)) return done(Unexpected{written.error()});

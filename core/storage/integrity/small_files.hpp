@@ -72,6 +72,7 @@ private:
     bool is_foreign_ = true;
     bool is_meta_foreign_ = true;
     bool is_adopting_ = false;
+    bool has_own_marker_ = false;  // Glasslog has made the last shutdown, which was clean
     PairVerdict meta_;
     std::array<std::unique_ptr<CheckedFile>, checkpoint_kind_count> checkpoints_;
     CheckedFile spare_{runtime_, in(spare_log_starts_name)};

@@ -418,12 +418,11 @@ void RecoveryJob::expect_snapshots() {
     // If the seal is lost, the recovery point still shows which segments were flushed, each with
     // the snapshot at its end. The new seal would otherwise accept the loss of one for ever. A seal
     // is withdrawn before the snapshots are removed, and compaction can leave gaps without one.
-    const bool has_lost_seal = !has_seal_ && is_opening() && !plan_.open.is_foreign &&
-                               saved_.first_base != withdrawn_base && !plan_.open.is_compacted;
+    const bool trusts_recovery_point = has_lost_seal() && !plan_.open.is_compacted;
     for (std::size_t i = 0; i < found_.size(); ++i) {
         const SegmentClaim* const claim = claim_of(i);
         if (claim != nullptr && claim->has_snapshot) expect(claim->base, claim->end);
-        if (!has_lost_seal || i + 1 == found_.size()) continue;
+        if (!trusts_recovery_point || i + 1 == found_.size()) continue;
         const Offset next = found_[i + 1].base;
         if (plan_.open.log_start < next && next <= plan_.open.recovery_point)
             expect(found_[i].base, next);

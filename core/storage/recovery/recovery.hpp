@@ -73,6 +73,7 @@ struct OpenLog {
     Shutdown shutdown = Shutdown::unclean;  // clean: .kafka_cleanshutdown existed
     Offset recovery_point{0};               // from the checkpoint, or 0
     Offset log_start{0};                    // from the checkpoint, or 0
+    bool is_start_exact = false;            // a clean shutdown has saved it
     std::size_t producer_count_max = 20'000;
     bool is_compacted = false;  // cleanup.policy: Kafka can have removed the ends of segments
     Offset clean_end{0};        // from cleaner-offset-checkpoint, or 0

@@ -156,6 +156,8 @@ private:
     void note_broken_seal(const std::string& reason);
     bool is_seal_outdated() const;
     void expect_records();
+    bool has_lost_seal() const;
+    void expect_first_records();
     void seal_lost_records();
     void expect_active_indexes();
     void name_active_indexes();

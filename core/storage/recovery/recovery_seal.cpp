@@ -255,6 +255,7 @@ void RecoveryJob::expect_records() {
     if (was_clean || is_emptied) synced_end_ = std::max(synced_end_, plan_.open.recovery_point);
     if (plan_.open.former_end && found_.empty() && !has_seal_)
         synced_end_ = std::max(synced_end_, *plan_.open.former_end);
+    expect_first_records();
     flushed_end_ = plan_.open.recovery_point;
     if (was_clean && has_seal_ && !seal.closed) {
         plan_.open.shutdown = Shutdown::unclean;
@@ -276,6 +277,31 @@ void RecoveryJob::expect_records() {
         // This would look like retention, and the followers of this log would delete their copies.
         expect_segment(seal.first_base);
     }
+}
+
+// True if the log should have a seal, but none is usable. Only damage explains that, because a
+// crash leaves at least a seal that is withdrawn.
+bool RecoveryJob::has_lost_seal() const {
+    return !has_seal_ && is_opening() && plan_.checks_integrity && !plan_.open.is_foreign &&
+           saved_.first_base != withdrawn_base;
+}
+
+// Without a seal, lost first segments look like retention that the checkpoint has not seen yet. If
+// the log began at its first file and then led, its followers would delete their intact copies. So
+// the records from the saved start on count as missing, if that start is exact, or if another
+// replica can tell. The scenarios in `regressions/damage/lost-seal` check it.
+void RecoveryJob::expect_first_records() {
+    if (has_seal_ || found_.empty() || !is_opening() || saved_.first_base == withdrawn_base) return;
+    const bool is_exact = plan_.open.is_start_exact && !plan_.open.is_tiered;
+    if (!is_exact && !(has_lost_seal() && plan_.open.has_replicas)) return;
+    // What an outdated seal calls deleted stays so.
+    const Offset start = std::max({plan_.open.log_start, saved_.log_start, saved_.first_base});
+    const Offset first = found_.front().base;
+    if (first <= start) return;
+    // These records were not torn, so their loss must not cut off the later ones.
+    plan_.open.recovery_point = std::max(plan_.open.recovery_point, first);
+    plan_.open.is_foreign = false;
+    expect_segment(start);
 }
 
 // The claim is durable before an empty file stands in for the segment. After a crash, that file

@@ -284,8 +284,10 @@ bool RecoveryJob::has_hole() const {
     const bool is_synced = snapshots_.lower_bound(next) != snapshots_.end();
     const bool is_wide = next - segment_.end > INT32_MAX / 2;
     // A power loss, or a crash during a swap, leaves synced segments without a claim. Our
-    // compaction keeps the last batch of a segment, so a gap at its end is a lost batch.
-    const bool is_ours = has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr;
+    // compaction keeps the last batch of a segment, so a gap at its end is a lost batch. If the
+    // seal is lost, the gap may also be one that Kafka has left, but another replica can tell.
+    const bool is_ours = (has_seal_ && plan_.checks_integrity && claim_of(current_) == nullptr) ||
+                         (has_lost_seal() && plan_.open.has_replicas);
     const bool is_compacted = (plan_.open.is_compacted || segment_.is_compacted) && !is_ours;
     const bool is_gap = next > segment_.end && (is_far || (is_synced && (is_wide || is_compacted)));
     return next != segment_.end && !is_gap;
@@ -521,9 +523,9 @@ Step RecoveryJob::recover_from(Offset base) {
 // A crash during a swap leaves durable segments without a claim, so no checksum shows that their
 // .txnindex is lost or changed. If it were trusted, read_committed consumers could receive aborted
 // records. Some swaps withdraw the whole seal (Cleaner::swap). A crash during retention leaves such
-// segments, too, but nobody reads them.
+// segments, too, but nobody reads them. A lost seal leaves all segments without a claim.
 bool RecoveryJob::has_unverified_aborts() const {
-    const bool is_ours = has_seal_ || saved_.first_base == withdrawn_base;
+    const bool is_ours = has_seal_ || saved_.first_base == withdrawn_base || has_lost_seal();
     const bool is_unclaimed = is_ours && plan_.checks_integrity && claim_of(current_) == nullptr;
     return is_unclaimed && is_opening() && found_[current_ + 1].base > plan_.open.log_start;
 }

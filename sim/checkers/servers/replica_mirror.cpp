@@ -69,6 +69,9 @@ void ReplicaMirror::load(std::span<const FileSegment> segments) {
     producers_.clear();
     memory_bytes_ = 0;
     const Offset log_end = replica_.state()->log_end;
+    // An empty file can stand in for records that are only in the store.
+    if (segments.size() > 1 && segments.front().batches.empty() && replica_.settings().is_tiered)
+        segments = segments.subspan(1);
     end_ = known_from_ = segments.empty() ? log_end : segments.front().base;
     for (const FileSegment& segment : segments) {
         for (const FileBatch& batch : segment.batches)

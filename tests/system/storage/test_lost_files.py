@@ -109,3 +109,28 @@ def test_a_durable_node_keeps_a_deletion_after_a_crash(cluster):
     node.kill()
 
     assert numbers(node.start()) == list(range(5, COUNT))
+
+
+@pytest.mark.parametrize("lost", ["all-seals", "checkpoints"])
+def test_the_last_leader_takes_no_records_from_the_others(cluster, lost):
+    """Without any seal, the directory looks like Kafka's. Without checkpoints, nothing shows a lost end."""
+    nodes = cluster(3)
+    fill(nodes, "--replica-assignment", "1:2:3", "--config", "min.insync.replicas=2")
+    last = nodes.node(1)
+    for number in (3, 2, 1):
+        nodes.node(number).stop()
+    segments = sorted(last.data.glob("orders-0/*.log"))
+    if lost == "all-seals":
+        paths = [*last.data.glob("*/seal.deleted"), segments[0]]
+    else:
+        paths = [*last.data.glob("*-offset-checkpoint*"), last.data / "orders-0/seal.deleted", segments[-1]]
+    for path in paths:
+        path.unlink()
+
+    for node in nodes.nodes:
+        node.launch()
+    nodes.wait_until_calm()
+
+    eventually(lambda: len(list(batches.each(last.data / "orders-0"))) == COUNT, "the log is not copied", 60)
+    nodes.wait_until_in_sync("orders")
+    assert numbers(nodes) == list(range(COUNT))
