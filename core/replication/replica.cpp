@@ -56,6 +56,16 @@ void report_lost_end(runtime::Trace& sink, const storage::PartitionLog& log, Off
                            committed_end));
 }
 
+void report_new_copy(runtime::Trace& sink, const storage::PartitionLog& log, NodeId follower) {
+    trace::log(sink,
+               trace::LogLevel::info,
+               "replication",
+               fmt::format("broker {} may have missed tombstones or markers that have expired in "
+                           "{}, and copies the log again",
+                           follower,
+                           log.directory()));
+}
+
 }  // namespace
 
 // The key is a version and a type, the value a version and the coordinator epoch.
@@ -568,9 +578,16 @@ FetchReply Replica::fetch(const Fetch& event) {
     if (!event.reader.is_follower() && !event.reader.is_tool() && is_outdated())
         return {.error = WireError::not_leader_or_follower};
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
-    Effects effects = step(event);
+    Fetch informed = event;
+    informed.expiry = log_.expiry();
+    informed.is_log_damaged = log_.damage().has_value();
+    Effects effects = step(informed);
     const FetchReply reply = std::get<FetchReply>(effects.reply.at(0).reply);
     effects.reply.erase(effects.reply.begin());
+    if (reply.diverging && reply.diverging->end == Offset(0) && event.offset < informed.expiry.end)
+        report_new_copy(runtime_.trace, log_, event.reader.node);
+    // A running pass does not know of this follower, and would make it begin again.
+    if (effects.has_begun_copy && event.offset < log_.clean_end()) log_.cancel_compaction();
     execute_later(std::move(effects), {event});
     return reply;
 }
@@ -751,6 +768,8 @@ void Replica::set_copies(const Chain& chain) {
     if (observer_ != nullptr) observer_->on_copies(*this, chain);
     log_.set_copied_end(chain.covered_from(log_.local_start()));
     run({Tiered{log_.local_start(), chain.whole_end}});
+    // The store may have what a log without its seal has missed. At this time, nothing is too old.
+    if (log_.damage() && log_.segments().front().size_bytes == 0) apply_retention({}, [] {});
 }
 
 void Replica::start_from_store(const Requested& requested, storage::History history) {

@@ -55,7 +55,7 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
         make<RetentionChecks>(cluster.world(), history, *promises, report);
     }
     if (expectations.checks_any(server_subject) || expectations.checks_any(chore_subject))
-        make<ServerChecks>(cluster, report, access, &history.promises());
+        make<ServerChecks>(cluster, report, access);
     watch_loads();
     if (on_operation || (has_brokers && expectations.checks_any(anomaly_subject)))
         anomalies = make<HistoryChecks>(scenario, history, expectations, on_operation);

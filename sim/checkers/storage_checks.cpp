@@ -258,7 +258,6 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        partition->fate.compacted_end,
                        world_.now(),
                        partition->loosest.delete_retention_ms,
-                       replica->missed.tombstone,
                        partition->fate.log_start};
     note(property::log_intact,
          found,
@@ -272,8 +271,7 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
 void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     const TrackedPartition& partition = *found.partition;
     const DiskImage& disk = world_.disk(found.replica->machine);
-    const std::string excuse = excuse_for(found.replica->missed.marker ? LossReason::missed_deletes
-                                                                       : partition.compaction_loss);
+    const std::string excuse = excuse_for(partition.compaction_loss);
     note(property::indexes_agree, found, indexes_agree(files, disk), excuse);
     const auto has_batch = [&files](const auto& is_wanted) {
         return std::ranges::any_of(files.committed(), is_wanted);

@@ -62,8 +62,6 @@ std::string excuse_for(std::optional<LossReason> reason) {
             return "two machines have served under one node.id";
         case LossReason::bit_rot:
             return "the files of a replica are damaged";
-        case LossReason::missed_deletes:
-            return "a follower was away for longer than delete.retention.ms";
         case LossReason::meddling:
             return "a meddler has changed records on a connection without TLS";
         case LossReason::metadata_lost:
@@ -167,7 +165,7 @@ std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
         const bool has_lost = loss.from < loss.to || loss.reason == LossReason::topic_deleted;
         if (has_lost && since <= loss.at) return loss.reason;
     }
-    return fate.has_missed_deletes ? LossReason::missed_deletes : why_void(partition);
+    return why_void(partition);
 }
 
 std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,
@@ -185,7 +183,6 @@ std::optional<LossReason> Promises::damage(const TopicPartition& partition) cons
     for (const Loss& loss : fate.losses) {
         if (!is_intended(loss.reason) && loss.from < loss.to) return loss.reason;
     }
-    if (fate.has_missed_deletes) return LossReason::missed_deletes;
     return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
 }
 

@@ -38,7 +38,6 @@ enum class LossReason : std::uint8_t {
     disk_restored,
     clone,
     bit_rot,
-    missed_deletes,  // a follower was away for longer than delete.retention.ms
     meddling,
     metadata_lost,
 
@@ -110,9 +109,6 @@ struct PartitionFate {
 
     // The partition may stay without a leader, because the replica that it waits for is gone.
     std::optional<LossReason> outage;
-
-    // A replica that lacks an expired tombstone or marker, but not what that deletes, has led.
-    bool has_missed_deletes = false;
 
     OffsetFacts facts_at(Offset offset) const;
 

@@ -78,7 +78,7 @@ struct ConsumedLog {
                      promises.loss_since(partition, std::min(before.sent_at, after.sent_at)));
     }
 
-    // A replica that has missed a marker can show or hide the records of its transaction.
+    // A replica that has lost a marker can show or hide the records of its transaction.
     std::optional<Evidence> unknown(const SeenRecord& record) const {
         const auto found = std::ranges::lower_bound(log, record.offset, {}, &AuditedRecord::offset);
         if (found != log.end() && found->offset == record.offset &&

@@ -299,8 +299,7 @@ std::optional<std::string> compaction_keeps_latest(const ReplicaFiles& files, Of
                                    files.now - batch.committed_at);
             if (record.offset < log_start) continue;
             const auto older = kept.find(record.key_hash);
-            if (older == kept.end() || older->second.value_hash == 0 || files.has_missed_tombstone)
-                continue;
+            if (older == kept.end() || older->second.value_hash == 0) continue;
             return fmt::format("the value at {} remains without its tombstone at {}",
                                older->second.offset,
                                record.offset);

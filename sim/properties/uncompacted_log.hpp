@@ -120,8 +120,7 @@ struct ReplicaFiles {
     Offset compacted_end;               // no replica has compacted from here on
     Instant now;
     std::int64_t delete_retention_ms = 0;
-    bool has_missed_tombstone = false;  // one had expired before the replica could copy it
-    Offset log_start{0};                // the highest of all replicas
+    Offset log_start{0};  // the highest of all replicas
 
     // The committed batches from the first segment to `end`.
     std::span<const CommittedBatch> committed() const;

@@ -3,6 +3,7 @@
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/config/values.hpp"
+#include "core/replication/partition/isr.hpp"
 #include "core/runtime/rare_paths.hpp"
 #include "core/trace/log.hpp"
 
@@ -152,7 +153,14 @@ void LogCleaner::save_then_compact() {
 // next leader truncated a=2, this replica would have no value for the key. The property
 // `compaction-keeps-latest` checks it.
 storage::CompactionRequest LogCleaner::request_for(const Replica& replica, WallTime now) {
-    return {now, replica.state()->high_watermark, policy_of(replica.name().topic), limits_};
+    const State& state = *replica.state();
+    storage::CompactionRequest request{now,
+                                       state.high_watermark,
+                                       policy_of(replica.name().topic),
+                                       limits_};
+    if (replicas_.options().rules.expiry == ExpiryRule::copies_again)
+        request.copied_from = lowest_fetching_end(state, runtime_.clock.now());
+    return request;
 }
 
 void LogCleaner::compact_dirtiest() {
@@ -163,8 +171,10 @@ void LogCleaner::compact_dirtiest() {
     for (const PartitionId& id : take_all_due(agenda_, now)) {
         const Replica* const replica = replicas_.find(id);
         if (replica == nullptr || !can_become_due(*replica)) continue;
-        const auto need = replica->log().compaction_need(request_for(*replica, now));
-        if (need || replica->is_flushing() || replica->state()->is_truncating) {
+        const storage::CompactionRequest request = request_for(*replica, now);
+        const auto need = replica->log().compaction_need(request);
+        if (need || replica->is_flushing() || replica->state()->is_truncating ||
+            replica->log().keeps_expired(request)) {
             agenda_.set_if_earlier(id, next_pass);
         } else {
             agenda_.set_if_earlier(id, due_time(*replica, now));

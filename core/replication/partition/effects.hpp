@@ -138,6 +138,7 @@ struct Effects {
     std::optional<NodeId> follows;  // the new leader; this node if it leads
     bool is_isr_changed = false;
     bool is_stable_end_changed = false;  // other than by following the high watermark
+    bool has_begun_copy = false;         // a follower with an empty log has fetched
 };
 
 }  // namespace glasslog::replication

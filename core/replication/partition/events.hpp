@@ -6,6 +6,7 @@
 #include "core/base/time.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/log/epoch_cache.hpp"
+#include "core/log/expiry.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/protocol/errors.hpp"
 #include "core/protocol/isolation_level.hpp"
@@ -134,6 +135,9 @@ struct Fetch {
     Reader reader = {};
     IsolationLevel isolation = IsolationLevel::read_uncommitted;
     Offset log_start = no_offset;
+    // The driver adds these facts of its own log to the Fetch of a follower.
+    log::Expiry expiry = {};
+    bool is_log_damaged = false;
 };
 
 // A Fetch that read less than min_bytes waits for records above `seen`.

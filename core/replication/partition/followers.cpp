@@ -59,6 +59,10 @@ void Stepper::note_progress(const Fetch& event) {
     follower->is_eligible = event.reader.is_eligible;
     follower->log_start = event.log_start;
     follower->log_end = event.offset;
+    if (event.last_fetched_epoch.value() < 0 && follower->copies_since != event.expiry.count) {
+        follower->copies_since = event.expiry.count;
+        effects_.has_begun_copy = true;
+    }
     // Under load a follower never has all records. It keeps up if it has those of its last Fetch.
     if (event.offset >= state_.local_end) {
         follower->caught_up_at = now_;

@@ -80,6 +80,16 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
     return end;
 }
 
+Offset lowest_fetching_end(const State& state, Instant now) {
+    Offset lowest(INT64_MAX);
+    for (const Follower& follower : state.followers) {
+        const bool is_fetching = follower.is_eligible && follower.log_end != no_offset &&
+                                 now - follower.fetched_at <= state.config.replica_lag_max;
+        if (is_fetching) lowest = std::min(lowest, follower.log_end);
+    }
+    return lowest;
+}
+
 NodeId nearest_replica(const State& state, const std::vector<NodeId>& near, Offset offset) {
     if (state.role != Role::leader || is_member(near, state.leader)) return no_node;
     const Follower* best = nullptr;

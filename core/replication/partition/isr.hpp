@@ -33,6 +33,9 @@ bool has_committed_records(const Follower& follower, const State& state, JoinRul
 // followers that are about to join. A replica in a failed log directory is not about to join.
 Offset replicated_end(const State& state, const Rules& rules, Instant now);
 
+// Returns the lowest log end among the followers that are still fetching, or the largest offset.
+Offset lowest_fetching_end(const State& state, Instant now);
+
 // Returns the in-sync follower among `near` that has the record at `offset` and most of the later
 // ones. Returns no_node if there is no such follower, or if the leader is near itself. Source:
 // KIP-392.

@@ -40,6 +40,8 @@ void Stepper::on(const Lead& event) {
     // truncates to 7 under C in epoch 2. A learns only that it leads again in epoch 3. The old
     // confirmation would commit 7 to 9, and they would be lost if B were elected next. `check_step`
     // asserts it.
+    const bool has_led_throughout =
+        state_.role == Role::leader && event.epoch.value() - 1 == state_.leader_epoch.value();
     state_.role = Role::leader;
     state_.leader = event.self;
     state_.leader_epoch = event.epoch;
@@ -47,8 +49,13 @@ void Stepper::on(const Lead& event) {
     // A former leader's high watermark can lie above this log after an unclean election. If it
     // stayed, a write that ends after this replica has resigned would count as committed.
     state_.leader_high_watermark = state_.high_watermark;
-    state_.followers.clear();
+    const std::vector<Follower> former = std::exchange(state_.followers, {});
     adopt_followers(event);
+    // A copy of the log goes on if no other leader can have supplied a part of it.
+    for (const Follower& known : former) {
+        Follower* const follower = find_follower(known.node);
+        if (follower != nullptr && has_led_throughout) follower->copies_since = known.copies_since;
+    }
     state_.epochs.assign(event.epoch, state_.log_end);
     CHECK(state_.epochs.latest() == event.epoch, "the log has a later epoch than its leader");
     effects_.assign_epoch = log::EpochStart{event.epoch, state_.log_end};

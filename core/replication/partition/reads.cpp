@@ -39,6 +39,33 @@ bool may_skip_new_records(const State& state, const Fetch& event) {
            follower->log_end == no_offset;
 }
 
+// True if a follower has records, and lacks later ones among which tombstones or markers have
+// expired. Suppose that it has a=1 at 5, and that this log has removed that record, and then the
+// tombstone at 9. If the follower went on at 6, it would keep the key, and serve it as a leader.
+// Without an abort marker, it would count aborted records to the producer's next commit. A copy
+// that began with an empty log is safe while nothing further expires, because the records that a
+// tombstone or marker concerns never outlast it. The properties `compaction-keeps-latest` and
+// `marker-outlives-data` check it.
+bool may_miss_expired(const State& state, const Fetch& event) {
+    if (event.last_fetched_epoch.value() < 0 || event.offset >= event.expiry.end) return false;
+    const auto follower = std::ranges::find(state.followers, event.reader.node, &Follower::node);
+    if (follower == state.followers.end() || follower->copies_since == event.expiry.count)
+        return false;
+    // The end can be an estimate. A replica that can be elected has all committed records.
+    return !follower->was_electable || event.offset < state.high_watermark;
+}
+
+// Makes a follower give up all its records, with the state of their producers. It lacks committed
+// ones, so the controller cannot elect it, unless it is still in the ISR. It also waits while this
+// log is damaged, because it may have the only intact copy of a batch.
+FetchReply send_back(const State& state, const Fetch& event, FetchReply reply) {
+    if (event.is_log_damaged || is_member(state.isr, event.reader.node))
+        return {.error = WireError::offset_not_available};
+    reply.diverging = log::EpochEnd{event.last_fetched_epoch, Offset(0)};
+    reply.upto = reply.offset;
+    return reply;
+}
+
 }  // namespace
 
 // ------------------------------------------------------------------------------------------ errors
@@ -179,6 +206,8 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
             return reply;
         }
     }
+    if (rules_.expiry == ExpiryRule::copies_again && may_miss_expired(state_, event))
+        return send_back(state_, event, reply);
     // A follower below the local start skips to the end of a copied segment. If no known segment
     // ends beyond its offset, it could not advance that way, so the records are read for it from
     // the store.

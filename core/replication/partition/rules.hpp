@@ -53,6 +53,10 @@ enum class StableReadRule : std::uint8_t { below_last_stable_offset, inclusive }
 // the logs may diverge. If its log is kept, it never receives a marker that the leader had there.
 enum class UncomparedRule : std::uint8_t { restarts_log, kept };
 
+// Says what a leader does with a follower that lacks tombstones or markers which have expired
+// since. If it only goes on, it keeps deleted values and aborted records (Apache Kafka).
+enum class ExpiryRule : std::uint8_t { copies_again, goes_on };
+
 // Says whether the high watermark waits for a follower outside the ISR whose log directory has
 // failed. With waited_for, it counts as about to join until replica.lag.time.max.ms has passed
 // (Kafka 4.3).
@@ -84,6 +88,7 @@ struct Rules {
     log::DuplicateRule duplicates = log::DuplicateRule::answer_again;
     OfflineRule offline = OfflineRule::no_candidate;
     TieringRule tiering = TieringRule::correct;
+    ExpiryRule expiry = ExpiryRule::copies_again;
 };
 
 }  // namespace glasslog::replication

@@ -76,6 +76,10 @@ WallTime BatchFilter::new_horizon() const {
     return WallTime::from_milliseconds(now + delay);
 }
 
+bool BatchFilter::has_passed(std::optional<WallTime> horizon) const {
+    return horizon && *horizon <= plan_.request.now && !plan_.keeps_expired;
+}
+
 // Removes records from records_, and returns the delete horizon that the batch has afterwards.
 std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts,
                                                     std::optional<WallTime> horizon) {
@@ -86,18 +90,19 @@ std::optional<WallTime> BatchFilter::select_records(const log::BatchFacts& facts
     // pass, which has removed the older values, and not from the timestamp of the tombstone
     // (KIP-534). The planted mistake tombstone_dropped_early does not wait. The property
     // `compaction-keeps-latest` checks it.
-    const bool drops_tombstones = (horizon && *horizon <= plan_.request.now) ||
-                                  plan_.rule == CompactionRule::tombstone_dropped_early;
+    const bool drops_tombstones =
+        has_passed(horizon) || plan_.rule == CompactionRule::tombstone_dropped_early;
     std::erase_if(records_, [&](const RecordView& record) {
         const Offset offset = facts.base_offset + record.offset_delta;
         // From end_ on, keys are not mapped and transactions may be undecided. Below it, a record
         // goes if it was aborted, has no key, is an expired tombstone, or has a successor.
         // `CompactionJob::copy` asserts the limit.
         if (offset >= end_) return false;
-        const bool is_removed = drops_all || !record.key || (drops_tombstones && !record.value) ||
-                                map_.find(*record.key) > offset;
-        if (is_removed) removed_.push_back(offset);
-        return is_removed;
+        const bool is_obsolete = drops_all || !record.key || map_.find(*record.key) > offset;
+        const bool is_expired = !is_obsolete && drops_tombstones && !record.value;
+        if (is_expired) expired_end_ = offset + 1;
+        if (is_obsolete || is_expired) removed_.push_back(offset);
+        return is_obsolete || is_expired;
     });
     const auto is_tombstone = [](const RecordView& record) { return !record.value; };
     // A batch that reaches end_ gets no horizon yet. The older values of a tombstone in its
@@ -135,8 +140,7 @@ std::optional<WallTime> BatchFilter::select_marker(const log::BatchFacts& facts,
     //   its marker at 25 is removed: recovery from 20 would leave it open for ever. A marker below
     //   20 is not needed, because that snapshot already shows its effect. For an older snapshot,
     //   see RecoveryJob::may_lack_markers. The tests `ExpiredMarkerTest` check it.
-    if (horizon && *horizon <= plan_.request.now && !had_batch &&
-        facts.last_offset < plan_.replay_start) {
+    if (has_passed(horizon) && !had_batch && facts.last_offset < plan_.replay_start) {
         records_.clear();
         removed_.push_back(facts.base_offset);
         return std::nullopt;
@@ -225,6 +229,7 @@ Expected<FilteredBatch, std::string> BatchFilter::filter(const log::BatchFacts& 
                                   facts.last_offset + 1 >= end_ || is_last_of_producer(facts);
         if (records_.empty() && !needs_header) {
             kept.bytes = {};
+            if (facts.marker) expired_end_ = facts.last_offset + 1;
         } else if (records_.empty() && facts.marker) {
             kept.removed = {};  // some clients cannot read a control batch without its record
         } else if (!removed_.empty() || horizon != before) {

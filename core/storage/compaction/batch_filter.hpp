@@ -53,6 +53,9 @@ public:
     // The latest delete horizon of the tombstones and markers that were kept.
     std::optional<WallTime> latest_horizon() const { return latest_horizon_; }
 
+    // The offset after the last tombstone or marker that has expired so far, or 0.
+    Offset expired_end() const { return expired_end_; }
+
     // The size of all records that were decoded, without compression.
     std::uint64_t decoded_bytes() const { return decoded_bytes_; }
 
@@ -73,12 +76,14 @@ private:
     std::optional<log::AbortedTransaction> follow_transaction(const log::BatchFacts& facts,
                                                               const FilteredBatch& kept);
     WallTime new_horizon() const;
+    bool has_passed(std::optional<WallTime> horizon) const;
 
     const CompactionPlan& plan_;
     OffsetMap map_;
     std::optional<TransactionSurvey> survey_;
     Offset end_;
     Offset unmapped_tombstone_{INT64_MAX};
+    Offset expired_end_{0};
     std::optional<WallTime> latest_horizon_;
     std::optional<LeaderEpoch> leader_epoch_;  // the epoch of the previous batch
     std::map<ProducerId, Transaction> transactions_;

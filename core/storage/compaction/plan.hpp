@@ -35,6 +35,7 @@ struct CompactionPlan {
     Offset log_start;
     DirtyRange dirty;
     bool has_expired_horizon = false;  // the pass is useful even if no record is dirty
+    bool keeps_expired = false;        // for a follower; see CompactionRequest::copied_from
     // The base of the segment that holds the lowest recovery point that the checkpoint file can
     // contain. After a crash, recovery loads the producer snapshot at this offset or a later one,
     // and replays the log from there, so the markers from here on are kept.

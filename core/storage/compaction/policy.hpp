@@ -52,6 +52,9 @@ struct CompactionRequest {
     CompactionPolicy policy = {};
     CleanerLimits limits = {};
     std::uint64_t free_bytes_min = 0;  // the pass fails with IoCode::full before it leaves less
+    // A follower is copying the log from this offset on. While that is among the compacted records,
+    // no tombstone or marker expires, or the copy would have to begin again.
+    Offset copied_from{INT64_MAX};
 };
 
 // The dirty segments of a log that may be cleaned now.

@@ -189,6 +189,8 @@ void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
         return;
     }
     if (end >= log_end_) return remove_epochs_from(end, std::move(done));
+    former_copy_.reset();
+    if (end == Offset(0)) former_copy_ = {log_start_, log_end_, epochs_.epoch_at(log_end_ - 1)};
     // A tiered log has no producer state for `end`, and must get its history from the store again.
     if (end < segments_.front().base)
         return restart_at(std::min(end, log_start_), {}, std::move(done));
@@ -308,6 +310,7 @@ void PartitionLog::State::rebuilt(RecoveredLog& recovered, bool is_repair) {
     const bool was_incomplete = is_incomplete();
     const log::EpochCache epochs = epochs_;
     adopt(recovered);
+    is_repair ? cleaner_.estimate_expiry() : cleaner_.limit_expiry(log_end_);
     if (is_incomplete()) tail_.drop_from(Offset(0));
     if (is_incomplete() || (is_repair && was_incomplete))
         return trace_recovery({.shutdown = Shutdown::clean}, recovered.report);
@@ -363,7 +366,11 @@ void PartitionLog::State::apply_retention(WallTime now,
     }
     CHECK(verdict.count() == 0 || all[verdict.count() - 1].end <= high_watermark,
           "retention would delete uncommitted records");
-    if (verdict.count() > 0) delete_oldest(verdict.count());
+    // Recovery has put this empty file in the place of records that turn out to be in the store.
+    const bool is_in_store = config_.is_tiered && all.size() > 1 && all.front().size_bytes == 0 &&
+                             damages_.contains(all.front().base) && all.front().end <= copied_end_;
+    if (verdict.count() > 0 || is_in_store)
+        delete_oldest(std::max<std::size_t>(verdict.count(), 1));
     const RetentionResult result{verdict, log_start_};
     in_order([this, result, done = std::move(done)]() mutable {
         end_retention(result, std::move(done));

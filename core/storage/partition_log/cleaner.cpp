@@ -42,6 +42,13 @@ bool PartitionLog::Cleaner::has_sealed_segment() const {
     return log_.segments_.size() > 1;
 }
 
+void PartitionLog::Cleaner::estimate_expiry() {
+    assume_expired_below(std::min(log_.opened_as_.clean_end, log_.log_end_));
+    for (const Segment& segment : log_.segments_) {
+        if (segment.is_compacted) assume_expired_below(segment.end);
+    }
+}
+
 // Returns the end of the batches that a pass may read. If an uncommitted a=2 replaced the committed
 // a=1, and the next leader made this replica truncate a=2, both values would be gone. `plan_of`
 // asserts it.
@@ -68,7 +75,7 @@ bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
     // precaution, a pass for an expired horizon waits instead of rewriting them. `plan_of` asserts
     // it.
     if (range.start > readable_end(request)) return false;
-    if (horizon_ && *horizon_ <= request.now) return true;
+    if (horizon_ && *horizon_ <= request.now && !keeps_expired(request)) return true;
     if (range.end == range.start || blocked_ == Extent{range.start, readable_end(request)})
         return false;
     // The first timestamp is unknown if recovery has not read the segment: it counts as old.
@@ -110,7 +117,8 @@ CompactionPlan PartitionLog::Cleaner::plan_of(const CompactionRequest& request) 
     CHECK(plan.dirty.end <= request.high_watermark ||
               log_.rules_.compaction == CompactionRule::beyond_high_watermark,
           "uncommitted records would replace others");
-    plan.has_expired_horizon = horizon_ && *horizon_ <= request.now;
+    plan.keeps_expired = keeps_expired(request);
+    plan.has_expired_horizon = horizon_ && *horizon_ <= request.now && !plan.keeps_expired;
     // Recovery replays from the recovery point that it finds in the checkpoint file, so the pass
     // assumes the lowest one possible. Suppose that the file says 20, the log has reached 40, and
     // the marker at 25 ends a transaction that is open in the snapshot at 20. If the pass went by
@@ -187,6 +195,11 @@ void PartitionLog::Cleaner::slice_ended(const Expected<void, IoError>& outcome) 
         case CompactionJob::Pause::slice:
             return rest();
         case CompactionJob::Pause::cleaned:
+            // Every read that begins from now on waits for the swap, and sees its result.
+            if (job.filter().expired_end() > pass_->expired_end) {
+                pass_->expired_end = job.filter().expired_end();
+                expiry_ = {std::max(expiry_.end, pass_->expired_end), expiry_.count + 1};
+            }
             stage_ = Stage::draining;
             if (read_count_ == 0) swap();
             return;
@@ -410,6 +423,14 @@ bool PartitionLog::is_uncleanable() const {
 
 Offset PartitionLog::clean_end() const {
     return state_->cleaner_.clean_end();
+}
+
+const log::Expiry& PartitionLog::expiry() const {
+    return state_->cleaner_.expiry();
+}
+
+bool PartitionLog::keeps_expired(const CompactionRequest& request) const {
+    return state_->cleaner_.keeps_expired(request);
 }
 
 bool PartitionLog::has_sealed_segment() const {

@@ -21,6 +21,7 @@
 #include "core/storage/compaction/compaction_job.hpp"
 #include "core/storage/partition_log/partition_log.hpp"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <optional>
@@ -46,6 +47,21 @@ public:
     }
 
     Offset clean_end() const { return clean_end_; }
+
+    const log::Expiry& expiry() const { return expiry_; }
+
+    // Nothing shows what the compaction of the records below `end` has removed, because an earlier
+    // process or another replica has done it.
+    void assume_expired_below(Offset end) { expiry_.end = std::max(expiry_.end, end); }
+
+    // Called when the log has taken its segments from the files.
+    void estimate_expiry();
+
+    void limit_expiry(Offset log_end) { expiry_.end = std::min(expiry_.end, log_end); }
+
+    bool keeps_expired(const CompactionRequest& request) const {
+        return request.copied_from < std::max(clean_end_, expiry_.end);
+    }
 
     bool is_uncleanable() const { return is_uncleanable_; }
 
@@ -106,6 +122,7 @@ private:
         JobRunner runner;
         std::array<std::shared_ptr<runtime::File>, CompactionJob::slots.size()> files;
         Offset readable_end;        // when the pass began
+        Offset expired_end{0};      // as far as expiry_ knows
         bool has_snapshot = false;  // at the end of the segments that are being swapped
         runtime::IoDone<void> done;
         runtime::Timer timer;
@@ -131,6 +148,7 @@ private:
 
     State& log_;
     Offset clean_end_{0};
+    log::Expiry expiry_;
     std::optional<WallTime> horizon_;  // the latest delete horizon that the last pass has left
     std::optional<Extent> blocked_;    // the pass that an open transaction has stopped
     bool is_uncleanable_ = false;      // until the log is opened again

@@ -48,6 +48,12 @@ std::optional<AppendRequest> take_near_batches(AppendRequest& request, Offset lo
     return near;
 }
 
+// True if compaction has removed records from the batch at this position of `request`.
+bool lacks_records(const AppendRequest& request, std::size_t at, const log::BatchFacts& facts) {
+    const ByteView count = request.batches.view().subspan(at + protocol::batch_record_count_at, 4);
+    return load_be<std::int32_t>(count.data()) <= facts.last_offset - facts.base_offset;
+}
+
 }  // namespace
 
 PartitionLog::State::State(const runtime::Runtime& runtime,
@@ -118,6 +124,7 @@ void PartitionLog::State::open(OpenLog how, runtime::IoDone<Loaded> done) {
             // take their offsets counted as clean, no pass would map their keys, and older values
             // would stay for ever.
             cleaner_.set_clean_end(how.clean_end <= log_end_ ? how.clean_end : Offset(0));
+            cleaner_.estimate_expiry();
             trace_recovery(how, recovered->report);
             answer<Loaded>(std::move(done),
                            Loaded{.log_start = log_start_,
@@ -268,6 +275,7 @@ void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::
     }
     unwritten_.push_back(log_end_);
     record(request);
+    remove_former_copy();
     seal_before_writing();
     if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
     Payload content(request.header);
@@ -364,6 +372,9 @@ void PartitionLog::State::record(const AppendRequest& request) {
         active_->add(facts, segment.size_bytes);
         if (!segment.first_timestamp) segment.first_timestamp = facts.max_timestamp;
         segment.is_compacted |= facts.base_offset > segment.end;
+        if (facts.base_offset > segment.end) cleaner_.assume_expired_below(facts.base_offset);
+        if (lacks_records(request, total, facts))
+            cleaner_.assume_expired_below(facts.last_offset + 1);
         segment.size_bytes += facts.size_bytes;
         segment.end = facts.last_offset + 1;
         log_end_ = segment.end;

@@ -23,6 +23,7 @@
 #include "core/config/settings/topics.hpp"
 #include "core/log/batch_facts.hpp"
 #include "core/log/epoch_cache.hpp"
+#include "core/log/expiry.hpp"
 #include "core/log/producer_state.hpp"
 #include "core/runtime/disk.hpp"
 #include "core/runtime/runtime.hpp"
@@ -240,6 +241,12 @@ public:
 
     // Compaction has covered the records below this offset. It goes into cleaner-offset-checkpoint.
     Offset clean_end() const;
+
+    // Its end can be too high for a log that was compacted before it was opened or copied.
+    const log::Expiry& expiry() const;
+
+    // True if a pass would keep the expired tombstones and markers for a follower.
+    bool keeps_expired(const CompactionRequest& request) const;
 
     // True after a pass has failed, until the log is opened again.
     bool is_uncleanable() const;

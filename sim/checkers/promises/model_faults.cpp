@@ -209,9 +209,6 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     for (auto& [name, partition] : partitions_) {
         // A backup can have a replica that the machine has deleted since.
         if (metadata::contains(partition.state.replicas, node)) replica_of(partition, node);
-        const auto found = partition.replicas.find(node);
-        if (found == partition.replicas.end() || !is_empty) continue;
-        found->second.missed = {};
     }
     damage_all(node, is_empty ? LossReason::disk_replaced : LossReason::disk_restored);
 }

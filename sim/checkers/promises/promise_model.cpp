@@ -76,35 +76,6 @@ ReplicaLog log_in_files(const DiskImage& disk,
     return log;
 }
 
-// True if the log has a batch of the transaction that this marker ends.
-bool has_records_of(const ReplicaLog& log,
-                    const UncompactedLog& records,
-                    const CommittedBatch& marker) {
-    if (marker.transaction_start == no_offset) return false;
-    for (auto own = log.from(marker.transaction_start); own != log.batches.end(); ++own) {
-        const auto known = records.from(own->base);
-        if (!known.empty() && known.front().marker == marker.facts.base_offset) return true;
-    }
-    return false;
-}
-
-// Notes the tombstones and markers that compaction has removed from the batch that a follower
-// copies, or from the gap before it.
-void note_missed_deletes(const TrackedPartition& partition,
-                         TrackedReplica& follower,
-                         const kinds::BatchAppended& copy) {
-    const ReplicaLog& log = follower.log;
-    if (log.batches.empty() || log.end >= partition.fate.compacted_end) return;
-    for (const CommittedBatch& batch : partition.records.from(log.end)) {
-        if (batch.facts.base_offset > copy.base) break;
-        if (batch.facts.base_offset == copy.base && copy.records == std::ssize(batch.records))
-            break;
-        if (has_records_of(log, partition.records, batch)) follower.missed.marker = true;
-        if (std::ranges::count(batch.records, 0U, &FileRecord::value_hash) > 0)
-            follower.missed.tombstone = true;
-    }
-}
-
 // Returns the first marker of each producer among the batches from `start` on.
 std::map<ProducerId, log::EndMarker> first_markers_from(const DiskImage& disk,
                                                         const std::string& partition,
@@ -381,7 +352,6 @@ void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) 
     }
     TrackedPartition& partition = *partition_of(batch.topic, batch.partition);
     TrackedReplica& replica = partition.replicas.at(node);
-    note_missed_deletes(partition, replica, batch);
     replica.log.append(batch);
     replica.former_start = Offset(0);
     replica.limits.see_work(now);

@@ -232,11 +232,6 @@ void TrackedPartition::take_over(TrackedReplica& replica, Instant now) {
     const LeaderEpoch epoch = replica.log.leader_epoch;
     if (epoch >= leader_epoch) {
         if (const auto reason = why_incomplete(replica)) give_up(replica, *reason, now);
-        // A coordinator loads a deleted value as if it were valid. A consumer only reads it.
-        const bool is_loaded =
-            metadata::is_internal_topic(name.topic) || name.topic == remote_log_metadata_topic;
-        if (replica.missed.marker || (replica.missed.tombstone && is_loaded))
-            fate.has_missed_deletes = true;
         leader = replica.machine;
         leader_epoch = epoch;
         fate.log_start = std::max(fate.log_start, replica.log_start);

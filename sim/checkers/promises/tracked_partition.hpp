@@ -55,12 +55,6 @@ struct Recovery {
     Offset synced_end{0};
 };
 
-// What had expired on the leader before a follower could copy it.
-struct MissedDeletes {
-    bool tombstone = false;  // so the follower may keep a deleted value
-    bool marker = false;     // so it may take the records of that transaction for those of the next
-};
-
 // The log of one partition on one machine.
 struct TrackedReplica {
     NodeId machine = no_node;
@@ -92,7 +86,6 @@ struct TrackedReplica {
     // as repaired.
     std::set<Offset> unrepaired_segments;
     bool has_lost_all_files = false;  // it has taken no role since its folder had nothing intact
-    MissedDeletes missed;
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 
     bool leads() const { return log.is_open && log.leader == broker; }

@@ -75,8 +75,8 @@ public:
     // Complains if the parts of a loaded state contradict each other.
     virtual Complaint judge_invariants(broker::Reactor& /*owner*/) const { return std::nullopt; }
 
-    // False if compaction has left rows without those that they depend on, because the replica has
-    // missed tombstones. The coordinator then drops them, and differs from its log.
+    // False if compaction has left rows without those that they depend on, because records were
+    // lost. The coordinator then drops them, and differs from its log.
     virtual bool is_complete() const { return true; }
 
 protected:

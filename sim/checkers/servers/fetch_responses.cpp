@@ -188,13 +188,21 @@ private:
                diverging.end_offset == stance.log_start && !is_in_sync(stance.epoch);
     }
 
+    // A follower gives up all its records if tombstones or markers beyond them can have expired.
+    bool is_sent_to_zero(const FetchResponse::EpochEndOffset& diverging,
+                         const Stance& stance) const {
+        return is_follower() && asked_.fetch_offset < mirror_.replica().log().expiry().end &&
+               diverging.epoch == asked_.last_fetched_epoch && diverging.end_offset == Offset(0) &&
+               !is_in_sync(stance.epoch);
+    }
+
     // The reader's log diverges if this one lacks its last epoch, or ends it earlier (KIP-595).
     bool is_compared_rightly(const FetchResponse::EpochEndOffset& diverging,
                              const Stance& stance) const {
         const LeaderEpoch last = asked_.last_fetched_epoch;
         const bool diverges = diverging.end_offset != no_offset;
         if (last == no_leader_epoch) return !diverges || is_sent_back(diverging, stance);
-        if (!stance.leads()) return true;
+        if (!stance.leads() || is_sent_to_zero(diverging, stance)) return true;
         const EpochEnds ends = mirror_.ends_of(last, stance);
         if (!diverges) return ends.epoch_max == last && ends.end_max >= asked_.fetch_offset;
         return ends.contains(diverging.epoch, diverging.end_offset) &&

@@ -7,14 +7,10 @@
 
 namespace glasslog::sim {
 
-ServerChecks::ServerChecks(ScenarioCluster& cluster,
-                           Reporter report,
-                           const AccessChecks* access,
-                           const Promises* promises)
+ServerChecks::ServerChecks(ScenarioCluster& cluster, Reporter report, const AccessChecks* access)
     : cluster_(cluster),
       report_(std::move(report)),
       access_(access),
-      promises_(promises),
       past_(std::make_unique<servers::ClusterPast>()) {
     cluster.watch_servers(
         [this](NodeId node, BrokerProgram& program) { return watch(node, program); });
@@ -30,7 +26,7 @@ std::unique_ptr<ServerObserver> ServerChecks::watch(NodeId node, BrokerProgram& 
     const DiskConfig& disk = cluster_.setup().disk;
     const Duration operation = disk.sync.high + disk.append.high + disk.read.high;
     auto made = std::make_unique<servers::ServerWatch>(
-        servers::ServerView{cluster_.world(), node, program, *past_, report_, access_, promises_},
+        servers::ServerView{cluster_.world(), node, program, *past_, report_, access_},
         Duration::seconds(1) + operation * queued_operations_max);
     views_[node] = &made->view();
     return made;

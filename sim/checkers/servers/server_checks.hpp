@@ -14,7 +14,6 @@
 namespace glasslog::sim {
 
 class AccessChecks;
-class Promises;
 
 namespace servers {
 struct ClusterPast;
@@ -23,12 +22,8 @@ struct ServerView;
 
 class ServerChecks final : public Checker {
 public:
-    // No server may have started yet. `access` is null in a scenario without security. Without
-    // `promises`, no replica counts as having missed a tombstone.
-    ServerChecks(ScenarioCluster& cluster,
-                 Reporter report,
-                 const AccessChecks* access = nullptr,
-                 const Promises* promises = nullptr);
+    // No server may have started yet. `access` is null in a scenario without security.
+    ServerChecks(ScenarioCluster& cluster, Reporter report, const AccessChecks* access = nullptr);
     ~ServerChecks() override;
 
     // Returns the observer for a new process. The cluster calls this, and tests that wrap it.
@@ -40,7 +35,6 @@ private:
     ScenarioCluster& cluster_;
     Reporter report_;
     const AccessChecks* access_;
-    const Promises* promises_;
     std::unique_ptr<servers::ClusterPast> past_;
 
     // Each view exists until the next process of its node starts.

@@ -9,7 +9,6 @@
 #include "sim/checkers/servers/recovered_state.hpp"
 #include "sim/cluster/server_tap.hpp"
 #include "sim/faults/fault_kind.hpp"
-#include "sim/history/promises.hpp"
 #include "sim/specification/evidence.hpp"
 #include "sim/workloads/workload.hpp"
 
@@ -75,7 +74,6 @@ struct ServerView {
     ClusterPast& past;
     Reporter reporter;
     const AccessChecks* access = nullptr;  // null in a scenario without security
-    const Promises* promises = nullptr;
 
     std::uint64_t former_disk_error_count = disk_error_count_of(world, node);  // at its start
     Ticks ticks = {};

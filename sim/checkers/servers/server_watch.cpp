@@ -477,11 +477,7 @@ void ServerWatch::judge_coordinators() {
         broker::Reactor& owner = view_.owner_of(id);
         if (!log.is_loaded(owner)) return false;
         Complaint complaint = log.judge_state(owner, stance.log_start);
-        // A leader that has missed tombstones loads rows of different times (delete.retention.ms).
-        const auto& [topic, index] = mirror.replica().name();
-        if (!complaint &&
-            !(view_.promises && view_.promises->of({topic, index}).has_missed_deletes))
-            complaint = log.judge_invariants(owner);
+        if (!complaint) complaint = log.judge_invariants(owner);
         if (complaint || stance.log_end > Offset(0))
             view_.report(property::coordinator_matches_log, complaint, &mirror);
         return true;

@@ -47,6 +47,7 @@ TEST(StorageChecksTest, EachExhibitOfAMistakeHoldsWithoutIt) {
                                    "fsync-gate",
                                    "torn-write-no-crc",
                                    "corrupt-middle-truncate",
+                                   "follower-misses-marker",
                                    "tombstone-dropped-early",
                                    "txn-marker-dropped-early"})
         expect_violation_until(exhibit(name), {"\nmistake", "\n#"});
@@ -56,7 +57,6 @@ TEST(StorageChecksTest, EachExhibitOfASettingHoldsWithItsCorrection) {
     expect_violation_until(exhibit("retry-duplicates"), {"acks=all", "idempotent"});
     expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 1"});
     expect_violation_until(exhibit("retry-reorders"), {"in-flight 5", "in-flight 5 idempotent"});
-    expect_violation_until(exhibit("follower-misses-marker"), {"ms=300", "ms=60000"});
     expect_violation_until(exhibit("pid-expiry-duplicate"), {"ms=1000", "ms=200000"});
 }
 

@@ -184,8 +184,7 @@ TEST(PromiseModelTest, AProducerMayGiveUpItsFirstBatch) {
     EXPECT_TRUE(is_green(text));
 }
 
-// The follower keeps the value of a key whose tombstone it never gets.
-TEST(PromiseModelTest, AMissedTombstoneExcusesOnlyTheValueThatItWouldHaveDeleted) {
+TEST(PromiseModelTest, ATombstoneThatExpiresWhileAFollowerIsAwayExcusesNothing) {
     const std::string text =
         quick_cluster +
         "topic table replicas 2 cleanup.policy=compact segment.ms=100 delete.retention.ms=0 "
