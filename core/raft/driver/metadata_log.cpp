@@ -116,14 +116,13 @@ void MetadataLog::save(const QuorumState& state, const VotersAt& voters) {
 }
 
 // The first voters may be outdated, so the next start must not conclude from them that this node is
-// one of two voters, or the only one.
+// one of two voters.
 void MetadataLog::save_debt(LogTail debt, const State& state) {
     if (has_failed_ || is_closing_) return;
     has_debt_ = true;
     QuorumMemory& memory = files_.memory();
     memory.lost = debt;
     memory.partner = no_node;
-    if (is_alone()) memory.voters = {no_offset, state.inquiry->voters().back(), dynamic_voters};
     files_.save_state(state.saved, state.voter_history.back(), count_save());
 }
 

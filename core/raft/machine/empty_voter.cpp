@@ -35,17 +35,8 @@ void Stepper::send_report(RequestToken token, const FetchRequest& request) {
 // A node that has answered is asked again, because it may have found a leader or other voters.
 void Stepper::send_inquiries() {
     if (state_.loss) return;
-    Inquiry& inquiry = *state_.inquiry;
+    const Inquiry& inquiry = *state_.inquiry;
     std::vector<NodeId> nodes = inquiry.others();
-    // The only voter asks its bootstrap servers once. A new quorum does not wait for them.
-    const bool is_alone = nodes.empty() && !inquiry.voters().empty();
-    if (is_alone && state_.request_count > 0) {
-        if (!state_.outstanding.empty()) return;
-        inquiry.end_patience();
-        conclude_inquiry();
-        if (!state_.inquiry) send_due_requests();
-        return;
-    }
     if (nodes.empty() || !inquiry.is_patient()) {
         for (std::size_t i = 0; i < options_.bootstrap_server_count; ++i)
             nodes.emplace_back(-2 - static_cast<std::int32_t>(i));
@@ -104,7 +95,7 @@ void Stepper::end_inquiry() {
         if (may_have_voted) state_.voted = state_.self;
     } else if (!state_.may_stand()) {
         state_.role_deadline = Instant::never();
-    } else if (state_.role_deadline == Instant::never() || state_.voters().size() == 1) {
+    } else if (state_.role_deadline == Instant::never()) {
         become_prospective();
     }
 }

@@ -55,7 +55,7 @@ void Inquiry::take(const VoteRequest& request) {
     const auto at = std::ranges::find(answers_, request.candidate.id, sender_of);
     if (at == answers_.end() || at->report.tail.end != unknown_end) return;
     if (request.epoch < at->view.epoch) return;
-    at->view = {request.epoch, no_node, {}};
+    if (request.epoch > at->view.epoch) at->view = {request.epoch, no_node, {}};
     at->report.tail = {request.last_epoch, request.end};
 }
 
@@ -67,7 +67,7 @@ bool Inquiry::is_complete() const {
     // vote for nobody, although the others may need its vote.
     const bool has_leader = has_reached_leader();
     if (!has_leader && debt().end == unknown_end) return false;
-    if (awaited().empty()) return !is_patient_ || !others().empty();
+    if (awaited().empty()) return true;
     if (!std::ranges::all_of(sets, [this](const VoterSet& one) { return has_majority(one); }))
         return false;
     if (!has_found_cluster()) return !is_patient_;

@@ -42,12 +42,11 @@ void open_quorum(State& state, const Options& options, const QuorumState& saved)
     state.leader_endpoints = leader->endpoints;
 }
 
-// The only voter need not ask, unless it has further bootstrap servers: its quorum may have grown
-// since the voters in its bootstrap snapshot were the current ones.
+// The only voter has nobody to ask.
 bool must_ask(const State& state, const Options& options) {
     if (!options.can_vote || options.rules.empty != EmptyRule::asks_others) return false;
-    const std::size_t own_count = state.voters().find(state.self.id) == nullptr ? 0 : 1;
-    return std::max(state.voters().size(), options.bootstrap_server_count) > own_count;
+    if (state.voters().size() == 0) return options.bootstrap_server_count > 0;
+    return state.voters().size() > 1 || !state.is_voter();
 }
 
 }  // namespace

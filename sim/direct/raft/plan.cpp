@@ -157,7 +157,7 @@ Plan Model::plan(const direct::ExploreOptions& options, std::size_t strategy, st
     }
     plan_extremes(plan, dice);
     plan_upgrade(plan, dice);
-    plan.world.begins_asking = dice.holds(1, 4);
+    plan.world.begins_asking = seed % 5 == 0;
     return plan;
 }
 

@@ -120,6 +120,14 @@ TEST_F(InquiryTest, FoundsAClusterWithKafka) {
     EXPECT_FALSE(state().loss);
 }
 
+TEST_F(InquiryTest, FoundsNoClusterWithAnEmptyLogThatHasHadALeader) {
+    boot({voter(1), voter(2), voter(3)});
+
+    answer(2, view_of(1, 3));
+
+    EXPECT_EQ(ask_vote(1, {}, true).error, WireError::broker_not_available);
+}
+
 TEST_F(InquiryTest, ANewControllerFollowsKafkasLeader) {
     boot({}, 2);
 
@@ -131,29 +139,9 @@ TEST_F(InquiryTest, ANewControllerFollowsKafkasLeader) {
 }
 
 TEST_F(InquiryTest, TheOnlyVoterLeadsAtOnce) {
-    boot({voter(1)}, 1);
+    boot({voter(1)}, 3);
 
     EXPECT_EQ(state().role, Role::leader);
-}
-
-TEST_F(InquiryTest, TheOnlyVoterDoesNotWaitForBootstrapServersThatAreDown) {
-    boot({voter(1)}, 2);
-
-    step(Failed{request_to(-2)});
-    step(Failed{request_to(-3)});
-
-    EXPECT_EQ(state().role, Role::leader);
-}
-
-TEST_F(InquiryTest, AVoterThatIsFormattedAsTheOnlyOneFindsItsQuorum) {
-    boot({voter(1)}, 2);
-
-    step(Failed{request_to(-2)});
-    answer(-3, view_of(4, 2), Report{NodeId(2), best_, {VoterSet({voter(1), voter(2)})}});
-
-    EXPECT_EQ(last_.save_debt, best_);
-    step(Synced{Offset(0)});
-    EXPECT_EQ(state().leader, NodeId(2));
 }
 
 }  // namespace
