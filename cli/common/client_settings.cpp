@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <re2/re2.h>
 
 namespace glasslog::cli {
 namespace {
@@ -90,23 +89,6 @@ std::span<const ClientSetting> client_settings() {
     return known_client_settings;
 }
 
-// The type of a store follows from its content.
-bool is_used_by(const os::Dialing& dialing, std::string_view key) {
-    const auto matches = [key](const char* pattern) {
-        return re2::RE2::FullMatch(std::string(key), pattern);
-    };
-    if (key.starts_with("ssl.")) {
-        return dialing.tls &&
-               matches(R"(ssl\.((key|trust)store\.(type|location|password)|key\.password|)"
-                       R"(keystore\.(key|certificate\.chain)|truststore\.certificates|)"
-                       R"(enabled\.protocols|cipher\.suites|crl\.location|)"
-                       R"(endpoint\.identification\.algorithm))");
-    }
-    if (!key.starts_with("sasl.")) return key == "security.protocol";
-    return dialing.credentials && matches(R"(sasl\.(mechanism|jaas\.config|username|password|)"
-                                          R"(oauthbearer\.token\.endpoint\.url))");
-}
-
 Expected<std::vector<std::string>, InputError> apply_client_settings(options::App& command,
                                                                      ClientRoles roles,
                                                                      broker::Properties settings) {
@@ -120,22 +102,6 @@ Expected<std::vector<std::string>, InputError> apply_client_settings(options::Ap
     for (const auto& [key, value] : settings)
         ignored.push_back(key);
     return ignored;
-}
-
-// If a backslash is missing, the lines of a private key or a password are read as keys.
-void warn_of_ignored_settings(const std::string& command, const std::vector<std::string>& keys) {
-    if (keys.empty()) return;
-    const re2::RE2 like_a_key(R"([A-Za-z_-]{1,20}|[A-Za-z][\w-]{0,30}(\.[\w-]{1,30})+)");
-    std::vector<std::string> named = keys;
-    const std::size_t others = std::erase_if(named, [&](const auto& key) {
-        return !re2::RE2::FullMatch(key, like_a_key);
-    });
-    if (others > 0) named.push_back(counted(others, "malformed line"));
-    fmt::print(stderr,
-               "glasslog {}: warning: {} {} no effect\n",
-               command,
-               fmt::join(named, ", "),
-               keys.size() == 1 ? "has" : "have");
 }
 
 }  // namespace glasslog::cli

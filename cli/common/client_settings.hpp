@@ -36,15 +36,9 @@ struct ClientSetting {
 
 std::span<const ClientSetting> client_settings();
 
-// True if os::dialing_of() has taken the setting into account.
-bool is_used_by(const os::Dialing& dialing, std::string_view key);
-
 // Supplies the options that the command line lacks. Returns the keys that have no effect.
 Expected<std::vector<std::string>, InputError> apply_client_settings(options::App& command,
                                                                      ClientRoles roles,
                                                                      broker::Properties settings);
-
-// Prints one line to standard error, unless there are no keys.
-void warn_of_ignored_settings(const std::string& command, const std::vector<std::string>& keys);
 
 }  // namespace glasslog::cli

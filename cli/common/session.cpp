@@ -120,7 +120,8 @@ Expected<std::vector<std::string>, InputError> read_settings(CLI::App& command,
     broker::Properties settings = TRY(parse_key_values(flags.properties, "--command-property"));
     if (!file.empty()) settings.merge(TRY(os::read_client_file(file)));
     flags.dialing = TRY(os::dialing_of(settings, where));
-    std::erase_if(settings, [&](const auto& one) { return is_used_by(flags.dialing, one.first); });
+    std::erase_if(settings,
+                  [&](const auto& one) { return os::is_used_by(flags.dialing, one.first); });
     return apply_client_settings(command, roles, std::move(settings));
 }
 
@@ -153,7 +154,8 @@ void add_client_flags(CLI::App& command, ClientFlags& flags, ClientRoles roles) 
     command.on_parsed([&command, &flags, roles](const std::string& name) {
         const auto ignored = read_settings(command, flags, roles);
         if (!ignored) complain(name, ignored.error());
-        if (ignored) warn_of_ignored_settings(name, *ignored);
+        if (ignored && !ignored->empty())
+            fmt::print(stderr, "glasslog {}: warning: {}\n", name, os::no_effect_text(*ignored));
         return ignored.has_value();
     });
 }

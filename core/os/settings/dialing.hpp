@@ -19,6 +19,12 @@ Expected<Dialing, InputError> dialing_of(broker::Properties settings, const std:
 Expected<broker::Properties, InputError> read_client_file(const std::string& path);
 Expected<Dialing, InputError> read_client_settings(const std::string& path);
 
+// True if dialing_of() has taken the setting into account.
+bool is_used_by(const Dialing& dialing, std::string_view key);
+
+// Returns "acks, group.id have no effect". It never repeats a line that may be part of a secret.
+std::string no_effect_text(const std::vector<std::string>& keys);
+
 // The transport of one reactor. Only its outgoing connections use TLS; it listens without.
 class DialingTransport final : public runtime::Transport {
 public:

@@ -2,6 +2,7 @@
 
 #include "core/os/network/network_interfaces.hpp"
 #include "core/os/process.hpp"
+#include "core/os/settings/dialing.hpp"
 #include "core/trace/file/reader.hpp"
 #include "gui/app/lesson/lesson_run.hpp"
 #include "gui/window/class_dialogs.hpp"
@@ -24,6 +25,20 @@ namespace glasslog::gui {
 namespace {
 
 constexpr Duration stop_patience = Duration::seconds(60);
+
+// The window obeys only the settings for TLS and SASL. Opening the cluster reports an invalid file.
+void name_ignored_settings(const std::string& path) {
+    if (path.empty()) return;
+    const auto settings = os::read_client_file(path);
+    if (!settings) return;
+    const auto dialing = os::dialing_of(*settings, path);
+    std::vector<std::string> ignored;
+    for (const auto& [key, value] : *settings) {
+        if (dialing && !os::is_used_by(*dialing, key)) ignored.push_back(key);
+    }
+    if (!ignored.empty())
+        fmt::print(stderr, "glasslog-gui: warning: {}\n", os::no_effect_text(ignored));
+}
 
 // What the window shows first.
 struct OnScreens {
@@ -159,6 +174,7 @@ Expected<Opening, QString> opening_of(const Request& request,
         return lesson_opening(request, course);
     }
     if (has_files) return file_opening(request, course, consent);
+    name_ignored_settings(input.command_config);
     if (!debug_option.isEmpty() || input.is_zookeeper()) return in_debug(input, course.simulator());
     auto access = read_cluster_access(input.address, input.command_config);
     if (!access) return Unexpected{shown(access.error().text())};

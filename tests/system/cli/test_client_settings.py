@@ -1,4 +1,6 @@
 """Each setting of --command-config is obeyed, or named in a warning."""
+import subprocess
+
 import pytest
 
 pytestmark = pytest.mark.quick
@@ -52,3 +54,14 @@ def test_other_settings_are_named_without_their_values(client):
     assert "warning: acks, group.id, ssl.keystore.password, 1 malformed line have no effect" in said
     assert "hunter" not in said and "MIIE" not in said
     assert "auto.offset.reset has no effect" in client("consume t -e", "auto.offset.reset=none")
+
+
+def test_the_window_names_the_settings_that_it_does_not_use(node, programs, tmp_path):
+    (tmp_path / "client.properties").write_text("security.protocol=PLAINTEXT\nacks=1\n")
+    environment = {"HOME": tmp_path, "XDG_RUNTIME_DIR": tmp_path, "QT_QPA_PLATFORM": "offscreen"}
+
+    done = subprocess.run([programs["glasslog-gui"], "--attach", node.address, "--command-config",
+                           "client.properties", "--screenshot", "window.png"],
+                          env=environment, cwd=tmp_path, capture_output=True, text=True, check=True)
+
+    assert "warning: acks has no effect" in done.stderr
