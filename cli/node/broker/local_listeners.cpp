@@ -15,6 +15,13 @@ namespace {
 bool is_only_advertised_locally(const broker::Config& config,
                                 const broker::ListenerAddress& listener) {
     if (!config::has_safe_defaults(config.properties)) return false;
+    // The other voters of a static quorum use the address in controller.quorum.voters.
+    const auto own =
+        std::ranges::find(config.quorum.voters, config.node_id, &broker::ConfiguredVoter::id);
+    if (own != config.quorum.voters.end() && listener.bind.name == config.quorum.listener_name &&
+        in_lower_case(own->endpoint.host) != "localhost" && own->endpoint.host != "127.0.0.1" &&
+        own->endpoint.host != listener.advertised.host)
+        return false;
     const std::string written = config.get(settings::listeners);
     return is_loopback_host(listener.advertised.host) &&
            std::ranges::any_of(split_list(written, ','), [&](std::string_view text) {

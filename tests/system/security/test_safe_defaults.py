@@ -181,6 +181,16 @@ def test_a_listener_without_a_host_is_as_local_as_what_it_advertises(isolated):
                             "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092"), 9092)
 
 
+def test_a_static_voter_listens_where_the_other_voters_look_for_it(isolated, terminal):
+    (terminal.folder / "voter.properties").write_text(
+        "process.roles=controller\nnode.id=1\nlog.dirs=data\ncontroller.listener.names=CONTROLLER\n"
+        "listeners=CONTROLLER://:9093\nadvertised.listeners=CONTROLLER://localhost:9093\n"
+        "controller.quorum.voters=1@127.0.0.2:9093\n")
+    terminal("storage format -c voter.properties -t q1Sh-9_ISia_zwGINzRvyQ")
+
+    assert is_open(isolated("broker --config voter.properties"), 9093)
+
+
 def test_a_new_standalone_zookeeper_listens_only_on_loopback(isolated, terminal):
     line = "zookeeper -DdataDir=zoo -DclientPort=2181"
 
