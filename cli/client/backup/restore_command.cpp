@@ -91,6 +91,8 @@ void lower_min_isr(Manifest& manifest,
                                             found->second,
                                             limit));
     found->second = std::to_string(limit);
+    // A written 1 would also keep the safe default from applying when the cluster grows.
+    if (limit == 1) all.erase(found);
 }
 
 // A controller stores min.insync.replicas=1 by itself. If a restore wrote that value, it would
