@@ -37,7 +37,8 @@ constexpr const char* doctor_examples =
     "  glasslog doctor --config server.properties --json\n"
     "Run it before the node starts, with the options of 'glasslog broker'. Without --data and\n"
     "--config it checks the disk of $XDG_STATE_HOME. Exit code 1 if a check fails; warnings do\n"
-    "not count.";
+    "not count. It also names the topics that are weaker than the defaults. On a running node,\n"
+    "the checks of the ports and the lock fail, and the others still hold.";
 
 void examine_ports(const broker::Config& config, Diagnoses& out) {
     for (const auto& [listener, error] : try_ports(config)) {

@@ -1,8 +1,11 @@
 #include "cli/node/doctor/safety.hpp"
 
 #include "core/broker/cluster/internal_replicas.hpp"
+#include "core/broker/config/node_options.hpp"
 #include "core/config/defaults.hpp"
 #include "core/config/settings/logs.hpp"
+#include "core/config/settings/security.hpp"
+#include "core/config/settings/zookeeper_mode.hpp"
 #include "core/metadata/configs/redundancy.hpp"
 
 #include <fmt/ranges.h>
@@ -11,12 +14,6 @@
 
 namespace glasslog::cli {
 namespace {
-
-// Kafka's sample file has one replica of everything, and that is all that such a node can have.
-bool is_only_node(const broker::Config& config) {
-    return !config.zookeeper && config.roles.is_broker && config.roles.is_controller &&
-           config.quorum.voters.size() <= 1 && config.quorum.bootstrap_servers.size() <= 1;
-}
 
 // Returns "KEY=VALUE" for each of these keys that the file gives a number below `safe`.
 std::vector<std::string> written_below(const broker::Config& config,
@@ -60,7 +57,8 @@ void diagnose_durability(const broker::Config& config, Diagnoses& out) {
     if (unsynced_count == 1) {
         return out.push_back({Severity::ok,
                               "disk",
-                              "records are synced before they are acknowledged; with acks=all, a "
+                              "records are synced before they are acknowledged, unless a topic has "
+                              "a flush setting; with acks=all, a "
                               "power loss of all machines loses none"});
     }
     std::vector<const char*> keys{settings::glasslog_durable_acks.key};
@@ -93,7 +91,21 @@ void diagnose_weak_settings(const broker::Config& config, Diagnoses& out) {
                    "again at offset 0 if its disk is lost",
                    out);
     }
-    if (is_only_node(config)) return;
+    if (const std::string* name = config.find(settings::authorizer_class_name);
+        name && name->empty())
+        add_weaker({"authorizer.class.name="}, "this node ignores the ACLs of the cluster", out);
+    if (const std::string* value = config.find(settings::zookeeper_set_acl);
+        config.zookeeper && value && !config::is_true(*value))
+        add_weaker({"zookeeper.set.acl=false"},
+                   "every client of ZooKeeper can change the ACLs",
+                   out);
+    const auto& unclean = settings::unclean_leader_election_enable;
+    if (config::value_in(config.properties, unclean)) {
+        add_weaker({fmt::format("{}=true", unclean.key)},
+                   "a replica that lacks acknowledged records can become the leader",
+                   out);
+    }
+    if (!config.zookeeper && !broker::is_part_of_cluster(config)) return;  // it stays alone
     std::vector<const char*> factors{settings::default_replication_factor.key};
     std::vector<const char*> minimums{settings::min_insync_replicas.key};
     for (const broker::InternalTopic& topic : broker::internal_topics) {
@@ -107,12 +119,6 @@ void diagnose_weak_settings(const broker::Config& config, Diagnoses& out) {
         written_below(config, minimums, metadata::safe_min_isr(metadata::safe_replica_count)),
         "one of three replicas can acknowledge a record alone, which is lost with its disk",
         out);
-    const auto& unclean = settings::unclean_leader_election_enable;
-    if (config::value_in(config.properties, unclean)) {
-        add_weaker({fmt::format("{}=true", unclean.key)},
-                   "a replica that lacks acknowledged records can become the leader",
-                   out);
-    }
 }
 
 void diagnose_topics(const metadata::Image& image, const broker::Config& config, Diagnoses& out) {
@@ -121,13 +127,32 @@ void diagnose_topics(const metadata::Image& image, const broker::Config& config,
         metadata::safe_replicas_on(static_cast<std::int64_t>(image.brokers.size()));
     std::vector<std::string> with_few_replicas;
     std::vector<std::string> with_low_minimum;
+    std::vector<std::string> unsynced;
+    std::vector<std::string> unclean;
     image.topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
         const std::int64_t replica_count = metadata::fewest_replicas(*topic);
         if (replica_count < possible) with_few_replicas.push_back(name);
         if (metadata::topic_value(layers, name, settings::min_insync_replicas) <
             metadata::safe_min_isr(replica_count))
             with_low_minimum.push_back(name);
+        if (config.roles.is_broker && metadata::topic_settings(layers, name).flush_messages != 1)
+            unsynced.push_back(name);
+        if (metadata::topic_value(layers, name, settings::unclean_leader_election_enable))
+            unclean.push_back(name);
     });
+    add_topics(unclean,
+               "with unclean.leader.election.enable, a replica that lacks acknowledged records can "
+               "become the leader",
+               out);
+    const metadata::Image no_topics;
+    if (metadata::topic_settings({no_topics, config.properties, config.node_id}, "")
+            .flush_messages == 1) {
+        add_topics(
+            unsynced,
+            "a flush setting of the topic or the cluster has turned durable acknowledgements "
+            "off; remove it, or write glasslog.durable.acks=true",
+            out);
+    }
     add_topics(with_few_replicas,
                fmt::format("fewer than {0} replicas; add some with: glasslog reassign TOPIC "
                            "--replication-factor {0}",

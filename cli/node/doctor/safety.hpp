@@ -14,7 +14,8 @@ void diagnose_durability(const broker::Config& config, Diagnoses& out);
 // Names the other settings in the file with which a failure loses more than by default.
 void diagnose_weak_settings(const broker::Config& config, Diagnoses& out);
 
-// Names the topics that have fewer replicas than a new one would get, or need fewer in sync.
+// Names the topics that have fewer replicas than a new one would get, need fewer in sync,
+// allow unclean elections, or are not synced because of a setting that was made at run time.
 void diagnose_topics(const metadata::Image& image, const broker::Config& config, Diagnoses& out);
 
 }  // namespace glasslog::cli

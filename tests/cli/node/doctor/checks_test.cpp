@@ -43,6 +43,17 @@ TEST_F(DoctorTest, SaysWhatAPowerLossCanTake) {
     expect_one(Severity::warning, "up to 99 records");
 }
 
+TEST_F(DoctorTest, NamesWrittenSettingsThatAreWeakerThanTheDefault) {
+    diagnose_weak_settings(configured({{"offsets.topic.replication.factor", "1"}}), found_);
+    diagnose_weak_settings(configured({{"authorizer.class.name", ""}}), found_);
+    expect_one(Severity::warning, "weaker than the default: authorizer.class.name=");
+
+    diagnose_weak_settings(
+        configured({{"zookeeper.connect", "zoo"}, {"offsets.topic.replication.factor", "1"}}),
+        found_);
+    expect_one(Severity::warning, "weaker than the default: offsets.topic.replication.factor=1");
+}
+
 TEST_F(DoctorTest, WarnsOfAPublicListenerThatAdvertisesLoopback) {
     diagnose_advertised(configured({{"listeners", "A://:1,B://127.0.0.1:2,C://:3"},
                                     {"listener.security.protocol.map", "A:SSL,B:SSL,C:SSL"},
