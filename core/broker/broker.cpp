@@ -17,6 +17,7 @@
 #include "core/config/settings/controllers.hpp"
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
+#include "core/metadata/configs/written_numbers.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/replication/directories/directory_set.hpp"
@@ -476,6 +477,8 @@ private:
         request.features = registered_features(rules_);
         if (runtimes_.front().store != nullptr)
             request.features.push_back({std::string(metadata::cleaned_remote_metadata), 0, 1});
+        for (const auto& [name, number] : metadata::numbers_for_controller(config_.properties))
+            request.features.push_back({name, 0, number});
         if (const std::string* rack = config_.find(settings::broker_rack)) request.rack = *rack;
         return request;
     }

@@ -230,12 +230,14 @@ void Plan::settle(const metadata::Topic& topic,
         take_out(which, std::get<NodeId>(one));
     forget_withdrawals(which, restarted);
     PartitionState state = current(which);
-    // As the leader, it would give the offsets of its lost records to others, and groups would skip
-    // these. An empty ISR also keeps the next controller from electing it.
-    if (state.leader == no_node && state.isr == state.replicas && state.isr.size() == 1 &&
-        emptied.contains(state.isr.front()) &&
+    // If all replicas are empty, a leader would give the offsets of the lost records to others, and
+    // groups would skip these. An empty ISR also keeps the next controller from electing one.
+    const auto is_emptied = [&](NodeId id) { return emptied.contains(id); };
+    if (state.leader == no_node && !state.isr.empty() &&
+        std::ranges::all_of(state.replicas, is_emptied) &&
         config::has_safe_defaults(options_.controller.file)) {
         state.isr.clear();
+        state.last_known_elr.clear();
         write_next_epoch(which, state);
         state = current(which);
     }
@@ -334,8 +336,8 @@ void Plan::write_state(const PartitionRef& which, PartitionState next) {
     PartitionState& state = edited.topic.partitions[static_cast<std::size_t>(which.index.value())];
     CHECK(next.leader == state.leader || next.leader_epoch != state.leader_epoch,
           "a new leader gets a new leader epoch");
-    CHECK(!next.isr.empty() || state.isr.empty() || next.replicas.size() == 1,
-          "the last member stays in the ISR, unless it is the only replica");
+    CHECK(!next.isr.empty() || state.isr.empty() || state.leader == no_node,
+          "the last member stays in the ISR, unless it has returned without its disk");
     edited.parts.push_back(set_data(paths::state(edited.topic.name, which.index),
                                     state_text(next, controller_epoch_),
                                     state.partition_epoch));

@@ -61,8 +61,8 @@ public:
 
     // Takes dead and restarted brokers out of the ISR, and elects a leader where one is missing.
     // Writes the first state of a partition whose leader epoch is -1. If the last member of the ISR
-    // returns as one of `doubted`, the election waits for the logs of all replicas. If the only
-    // replica returns as one of `emptied`, it waits for an unclean election.
+    // returns as one of `doubted`, the election waits for the logs of all replicas. If all of them
+    // are among `emptied`, it waits for an unclean election.
     void settle(const metadata::Topic& topic,
                 PartitionIndex index,
                 const HasRestarted& restarted,

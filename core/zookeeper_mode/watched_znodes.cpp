@@ -208,6 +208,14 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
         emptied_.erase(id);
         if (broker.previous_epoch == epoch_of_new_directory) emptied_.insert(id);
+        if (emptied_.contains(id) && known != trusted_epochs_.end() &&
+            known->second != broker.epoch) {
+            log(trace::LogLevel::warning,
+                fmt::format(
+                    "broker {} has returned with an empty directory; a partition that has lost "
+                    "all its replicas in this way waits for: glasslog elect TOPIC --unclean",
+                    id));
+        }
         protocol::RegisterBrokerRecord record = registration_of(broker);
         record.in_controlled_shutdown = shutting_down_.contains(id);
         records.emplace_back(std::move(record));

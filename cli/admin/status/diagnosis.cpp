@@ -324,7 +324,8 @@ void diagnose_partitions(const Inspection& now, const Outages& outages, StatusFi
                          "OfflinePartitions",
                          "there is no leader for " + some_of(offline),
                          needed.empty() ? "see the logs of the brokers that glasslog topic "
-                                          "describe --offline lists"
+                                          "describe --offline lists; if their disks are lost, "
+                                          "glasslog elect TOPIC --unclean gives up the records"
                                         : "start broker " + some_of(needed)});
     if (short_of_replicas.empty()) return;
     found.push_back(

@@ -1,5 +1,6 @@
 #include "core/broker/cluster/directory_assignments.hpp"
 
+#include "core/broker/config/node_directories.hpp"
 #include "core/config/defaults.hpp"
 #include "core/metadata/image/directories.hpp"
 #include "core/protocol/messages/cluster/assign_replicas_to_dirs.hpp"
@@ -165,8 +166,23 @@ void DirectoryAssignments::report_missing(const storage::OpenedDirectory& opened
         if (may_be_elected(*image, state, own_.node_id))
             wanted_[{topic.id, name.index}] = storage::unknown_directory;
     }
+    if (has_never_run(opened) && config::has_safe_defaults(file_)) report_former_replicas(*image);
     missing_reported_ = std::move(done);
     wanted_.empty() ? report_all() : send();
+}
+
+// A container that has lost its volume formats the new one with the directory id of its list of
+// initial controllers. The controller would take its empty replicas for the old ones.
+void DirectoryAssignments::report_former_replicas(const metadata::Image& image) {
+    image.topics_by_id.for_each([&](const Uuid& id, const metadata::TopicPtr& topic) {
+        PartitionIndex index(0);
+        for (const PartitionState& partition : topic->partitions) {
+            if (partition.leader == no_node &&
+                metadata::directory_of(partition, own_.node_id) == own_.directory_id)
+                wanted_[{id, index}] = storage::unknown_directory;
+            index = PartitionIndex(index.value() + 1);
+        }
+    });
 }
 
 // With several directories, the DirectorySet reports each replica when it is placed.
@@ -280,7 +296,7 @@ void DirectoryAssignments::warn_of_lost_disks(const metadata::Image& image) {
         "broker",
         fmt::format("{} stays offline, because all its replicas were in log directories that "
                     "are gone (such partitions: {}); bring a directory back, or give up the "
-                    "records with: glasslog elect --all --unclean",
+                    "records with: glasslog elect TOPIC --unclean",
                     names.front(),
                     names.size()));
 }

@@ -68,6 +68,7 @@ private:
 
     void want(const replication::PartitionId& partition, const Uuid& directory);
     void note_move(const replication::PartitionId& partition, const Uuid& directory);
+    void report_former_replicas(const metadata::Image& image);
     void report_all();
     void warn_of_lost_disks(const metadata::Image& image);
     void send();

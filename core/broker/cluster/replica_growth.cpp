@@ -82,7 +82,10 @@ void ReplicaGrowth::note_topic(const metadata::Topic* before, const metadata::To
         return;
     }
     // In ZooKeeper mode, a broker cannot tell the replicas that a move adds from those that stay.
-    if (config_.zookeeper && !is_internal) return;
+    // Only a topic that grows by itself is sure to keep three.
+    if (config_.zookeeper &&
+        (!is_internal || config_.properties.contains(find_internal_topic(after.name)->factor_key)))
+        return;
     if (metadata::fewest_replicas(*before) < metadata::safe_replica_count &&
         metadata::fewest_replicas(after) >= metadata::safe_replica_count)
         grown_.insert(after.name);

@@ -26,12 +26,16 @@ storage::OpenDirectory how_to_open(const Config& config,
     return how;
 }
 
-std::string opened_text(const Config& config, const storage::OpenedDirectory& opened) {
-    // Formatting can leave a snapshot in the folder of the metadata log, but no topic id.
-    const bool is_new = std::ranges::all_of(opened.partitions, [&](const auto& found) {
+// Formatting can leave a snapshot in the folder of the metadata log, but no topic id.
+bool has_never_run(const storage::OpenedDirectory& opened) {
+    return std::ranges::all_of(opened.partitions, [&](const auto& found) {
         return opened.is_foreign && found.name.topic == metadata_topic && !found.topic_id;
     });
-    const char* const unclean = is_new ? "new directory" : "unclean shutdown, recovering";
+}
+
+std::string opened_text(const Config& config, const storage::OpenedDirectory& opened) {
+    const char* const unclean =
+        has_never_run(opened) ? "new directory" : "unclean shutdown, recovering";
     return fmt::format("opened {}: cluster {}, node {}, {} partitions, {}",
                        fmt::join(log_directories(config), ","),
                        opened.meta.cluster_id,

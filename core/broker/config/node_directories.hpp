@@ -31,4 +31,7 @@ std::optional<IoError> unusable_directories(const Config& config,
 // Returns the ids of the directories, which must be open.
 std::vector<Uuid> directory_ids(const storage::LogDirectories& directories);
 
+// True if no node has opened a log in these directories.
+bool has_never_run(const storage::OpenedDirectory& opened);
+
 }  // namespace glasslog::broker

@@ -6,8 +6,7 @@
 #include "core/broker/handlers/forward.hpp"
 #include "core/config/settings/logs.hpp"
 #include "core/config/settings/topics.hpp"
-#include "core/metadata/configs/redundancy.hpp"
-#include "core/metadata/image/features.hpp"
+#include "core/protocol/messages/topics/create_topics.hpp"
 #include "core/trace/log.hpp"
 
 #include <algorithm>
@@ -88,7 +87,6 @@ void create_in_background(Reactor& reactor, NewTopic topic) {
     if (reactor.ask_count() >= asks_while_creating_max) return;
     protocol::CreateTopicsRequest request;
     request.topics.push_back(std::move(topic));
-    keep_written_min_isr(reactor, request);
     ask_controller(reactor,
                    std::move(request),
                    protocol::Version(protocol::CreateTopicsRequest::versions.last),
@@ -97,27 +95,6 @@ void create_in_background(Reactor& reactor, NewTopic topic) {
 }
 
 }  // namespace
-
-// Without eligible leader replicas, min.insync.replicas in a broker's file applies. A controller on
-// another node cannot see it, and would store its own default with the topic, which goes first.
-void keep_written_min_isr(const Reactor& reactor, protocol::CreateTopicsRequest& request) {
-    const Config& config = reactor.config();
-    const std::string key = settings::min_insync_replicas.key;
-    const auto written = config.properties.find(key);
-    if (config.zookeeper || config.roles.is_controller || written == config.properties.end() ||
-        config::parse_integer(written->second) ==
-            metadata::safe_min_isr(metadata::safe_replica_count))
-        return;
-    metadata::StaticConfigs without_it = config.properties;
-    without_it.erase(key);
-    if (metadata::finalized_level(reactor.image(), metadata::elr_version) > 0 ||
-        !metadata::is_min_isr_left_open({reactor.image(), without_it, config.node_id}))
-        return;
-    for (auto& topic : request.topics) {
-        if (std::ranges::none_of(topic.configs, [&](const auto& one) { return one.name == key; }))
-            topic.configs.push_back({key, written->second});
-    }
-}
 
 void auto_create_topic(Reactor& reactor, const std::string& name) {
     create_in_background(reactor, topic_to_create(reactor, name));

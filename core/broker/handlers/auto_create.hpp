@@ -2,8 +2,6 @@
 
 // Topics that a broker creates when a client first asks for them.
 
-#include "core/protocol/messages/topics/create_topics.hpp"
-
 #include <string>
 #include <string_view>
 
@@ -22,9 +20,5 @@ void create_dead_letter_topic(Reactor& reactor, const std::string& name);
 // Begins to create one of `internal_topics`, or logs why it cannot. Returns the message for the
 // client.
 std::string prepare_internal_topic(Reactor& reactor, std::string_view name);
-
-// Adds the min.insync.replicas of this broker's file to the topics where the controller's default
-// would hide it.
-void keep_written_min_isr(const Reactor& reactor, protocol::CreateTopicsRequest& request);
 
 }  // namespace glasslog::broker

@@ -1,7 +1,6 @@
 // The APIs of streams groups. The handler of a heartbeat creates the internal topics that the
 // coordinator misses, with the rights of the member. Source: KIP-1071.
 
-#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/group_calls.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/metadata/image/features.hpp"
@@ -59,7 +58,6 @@ void create_internal_topics(Reactor& reactor,
                             CreateTopicsRequest request,
                             const Requester& requester) {
     if (!reactor.topic_creations().begin(group)) return;
-    keep_written_min_isr(reactor, request);
     auto create = [request = std::move(request),
                    requester](Reactor& there, AnswerDone<CreateTopicsResponse> reply) mutable {
         there.control().forward(std::move(request),

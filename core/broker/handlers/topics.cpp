@@ -1,7 +1,6 @@
 // CreateTopics, CreatePartitions and DeleteTopics: forwarded to the controller, unless the broker
 // forbids them or the client has exceeded its controller_mutation_rate (KIP-599).
 
-#include "core/broker/handlers/auto_create.hpp"
 #include "core/broker/handlers/forward.hpp"
 #include "core/broker/handlers/routes.hpp"
 #include "core/broker/quotas/client_quotas.hpp"
@@ -85,7 +84,6 @@ void forward_mutation(Reactor& reactor, Call<Body> call, protocol::Version stric
 }
 
 void handle_create_topics(Reactor& reactor, Call<protocol::CreateTopicsRequest> call) {
-    keep_written_min_isr(reactor, call.body);
     forward_mutation<&protocol::CreateTopicsResponse::topics>(reactor,
                                                               std::move(call),
                                                               protocol::Version(6));

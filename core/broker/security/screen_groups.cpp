@@ -36,8 +36,8 @@ AclResource resource_of_key(std::int8_t type, const std::string& key) {
     return type == 1 ? AclResource::transaction(key) : AclResource::cluster();
 }
 
-// A member has a topic for a moment after it has lost the right to describe it, and whoever
-// describes a group may have fewer rights than its members.
+// A member has a topic for a moment after it has lost the right to describe it, and the user
+// who describes a group may have fewer rights than its members.
 template <typename Assignment>
 void hide_assigned(const Access& access, Assignment& assignment) {
     std::erase_if(assignment.topic_partitions, [&](const auto& topic) {

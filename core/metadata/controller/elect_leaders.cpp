@@ -372,7 +372,10 @@ void Controller::take_report(NodeId sender,
     const NodeId winner = is_unclean ? longest_available(comparison) : most_complete(comparison);
     const bool is_in_doubt = without(state->isr, state->last_known_elr).empty() &&
                              state->eligible_leader_replicas.empty();
-    if (winner == no_node || (!is_unclean && !is_in_doubt)) return;
+    // In ZooKeeper mode an empty ISR says that all replicas have lost their disks (Plan::settle).
+    const bool needs_operator = options_.is_zookeeper_mode && state->isr.empty() &&
+                                config::has_safe_defaults(options_.file);
+    if (winner == no_node || (!is_unclean && (!is_in_doubt || needs_operator))) return;
     ChangeScope scope = scope_of(topic, is_unclean ? ElectionKind::unclean : ElectionKind::online);
     scope.presence.leaves = withdrawn_member(*state, comparison);
     auto change = change_partition(which, *state, {.most_complete = winner}, scope);

@@ -7,11 +7,13 @@
 #include "core/config/settings/logs.hpp"
 #include "core/config/values.hpp"
 #include "core/metadata/configs/redundancy.hpp"
+#include "core/metadata/configs/written_numbers.hpp"
 #include "core/metadata/controller/controller.hpp"
 #include "core/metadata/controller/placement.hpp"
 #include "core/metadata/controller/refusal.hpp"
 #include "core/metadata/controller/topic_name.hpp"
 #include "core/metadata/image/directories.hpp"
+#include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
 
 #include <fmt/format.h>
@@ -126,9 +128,7 @@ public:
         if (auto refusal =
                 wanted_.assignments.empty() ? place_partitions(draw) : take_assignments())
             return refusal;
-        const std::int64_t min_isr = safe_min_isr(std::ssize(replicas_.front()));
-        if (min_isr > 1 && is_min_isr_left_open(layers_))
-            configs_.try_emplace(settings::min_insync_replicas.key, std::to_string(min_isr));
+        store_min_isr();
         return std::nullopt;
     }
 
@@ -168,6 +168,26 @@ public:
     }
 
 private:
+    // With eligible leader replicas, the cluster's value of 1 would hide the files of the brokers.
+    void store_min_isr() {
+        const char* const key = settings::min_insync_replicas.key;
+        if (!is_min_isr_left_open(layers_)) return;
+        const std::optional<std::int64_t> written = written_by_brokers(layers_.image, key);
+        if (written && finalized_level(layers_.image, elr_version) == 0) return;
+        const std::int64_t min_isr = written.value_or(safe_min_isr(std::ssize(replicas_.front())));
+        if (min_isr > 1) configs_.try_emplace(key, std::to_string(min_isr));
+    }
+
+    // Can add to the brokers on which the replicas are placed.
+    std::int64_t default_factor(std::vector<UsableBroker>& brokers) const {
+        const auto& usual = settings::default_replication_factor;
+        if (layers_.file.contains(usual.key) || !config::has_safe_defaults(layers_.file))
+            return config::value_in(layers_.file, usual);
+        if (const auto written = written_by_brokers(layers_.image, usual.key)) return *written;
+        add_absent(brokers);
+        return safe_replicas_on(std::ssize(brokers));
+    }
+
     std::optional<Refusal> take_configs() {
         for (const auto& config : wanted_.configs) {
             if (!config.value) {
@@ -224,7 +244,10 @@ private:
                 brokers.push_back({id, rack, true});
         };
         image.brokers.for_each([&](NodeId id, const BrokerPtr& broker) { add(id, broker->rack); });
-        if (config::mode_of(layers_.file) != config::Mode::zookeeper) return;
+        // Such a broker may be gone for good, so the others must suffice for the minimum.
+        if (config::mode_of(layers_.file) != config::Mode::zookeeper ||
+            std::ssize(brokers) < safe_min_isr(safe_replica_count))
+            return;
         for (const NodeId id : by_broker_.brokers())
             add(id, std::nullopt);
     }
@@ -239,15 +262,8 @@ private:
                            "the number of partitions must be larger than 0, or -1 for the default"};
         }
         std::vector<UsableBroker> brokers = usable_brokers(layers_.image);
-        std::int64_t factor = wanted_.replication_factor;
-        const auto& usual = settings::default_replication_factor;
-        if (factor == -1 &&
-            (layers_.file.contains(usual.key) || !config::has_safe_defaults(layers_.file))) {
-            factor = config::value_in(layers_.file, usual);
-        } else if (factor == -1) {
-            add_absent(brokers);
-            factor = safe_replicas_on(std::ssize(brokers));
-        }
+        const std::int64_t factor =
+            wanted_.replication_factor == -1 ? default_factor(brokers) : wanted_.replication_factor;
         const std::int64_t count = partition_count(layers_, wanted_);
         replicas_ = place(brokers,
                           {.partition_count = static_cast<std::int32_t>(count),

@@ -45,8 +45,10 @@ Unexpected<IoError> already_locked(const std::string& path) {
     return Unexpected{std::move(error)};
 }
 
-struct flock whole_file() {
-    struct flock range{};
+using LockRange = struct flock;
+
+LockRange whole_file() {
+    LockRange range{};
     range.l_type = F_WRLCK;
     range.l_whence = SEEK_SET;
     return range;
@@ -64,7 +66,7 @@ Expected<Descriptor, IoError> open_locked(const std::string& path) {
     for (int attempt = 0; attempt < lock_attempts_max; ++attempt) {
         Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
         if (!file) return Unexpected{io_error(errno, path, "open the lock")};
-        const struct flock range = whole_file();
+        const LockRange range = whole_file();
         // Some emulations of Linux do not know F_OFD_SETLK, and answer EINVAL.
         const bool is_locked = (::fcntl(file.get(), F_OFD_SETLK, &range) == 0 || errno == EINVAL) &&
                                ::flock(file.get(), LOCK_EX | LOCK_NB) == 0;
@@ -99,7 +101,7 @@ Expected<void, IoError> check_unlocked(const std::string& directory) {
     const std::string path = lock_file_of(directory);
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file) return {};
-    struct flock range = whole_file();
+    LockRange range = whole_file();
     if (::fcntl(file.get(), F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK)
         return already_locked(path);
     if (::flock(file.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK)

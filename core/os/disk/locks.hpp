@@ -19,7 +19,7 @@ Expected<std::unique_ptr<runtime::DirectoryLock>, IoError> lock_directory(
     const std::string& directory);
 
 // Fails with IoCode::exists if the directory is locked, and changes nothing. Other errors are left
-// to whoever uses the directory.
+// to the code that opens the directory.
 Expected<void, IoError> check_unlocked(const std::string& directory);
 
 }  // namespace glasslog::os

@@ -65,13 +65,18 @@ def test_a_value_in_the_file_wins_and_the_log_says_if_it_is_weaker(cluster, conf
     assert (f"weaker than the default: {key}={value}" in nodes.node(2).log()) == (value != 3)
 
 
-def test_without_eligible_leader_replicas_the_minimum_of_the_brokers_files_wins(cluster):
-    nodes = cluster(THREE_BROKERS, release="3.9", start=False)
+@pytest.mark.parametrize("release", [None, "3.9"], ids=["with-elr", "without-elr"])
+@pytest.mark.parametrize("config, expected", [
+    ({"default.replication.factor": 1}, (1, 1)),
+    ({"min.insync.replicas": 1}, (3, 1)),
+    ({"min.insync.replicas": 3}, (3, 3))], ids=str)
+def test_a_value_wins_that_only_the_brokers_files_have(cluster, release, config, expected):
+    nodes = cluster(THREE_BROKERS, release=release, start=False)
     for node in nodes.brokers():
-        node.own_config["min.insync.replicas"] = 3
+        node.own_config |= config
     nodes.start()
 
-    assert created(nodes, "orders") == (3, 3)
+    assert created(nodes, "orders") == expected
 
 
 @pytest.mark.quick
@@ -86,9 +91,12 @@ def test_internal_topics_grow_as_brokers_join_and_doctor_names_the_others(cluste
     wait_for_shapes(nodes, {"__consumer_offsets": (3, 2), "__transaction_state": (3, 2),
                             "orders": (1, 1)})
 
+    created(nodes, "clicks", "--config", "flush.ms=1000")
+    eventually(lambda: nodes.out_of_sync("clicks") is None, "broker 4 does not know the topic")
     nodes.node(4).stop()
     said = glasslog("doctor", "--config", nodes.node(4).config_path).stdout
     assert re.search(r"warning +topics +orders: fewer than 3 replicas", said), said
+    assert re.search(r"warning +topics +clicks: a flush setting", said), said
     nodes.node(4).start()
     nodes.run("reassign", "orders", "--replication-factor", 3, "--wait")
     wait_for_shapes(nodes, {"orders": (3, 2)})
@@ -108,6 +116,40 @@ def test_in_zookeeper_mode_internal_topics_grow_and_an_absent_broker_gets_a_repl
     nodes.node(3).stop()
     nodes.wait_until_calm()
     assert created(nodes, "during-a-restart") == (3, 2)
+    nodes.node(2).stop()
+    nodes.wait_until_calm()
+    assert created(nodes, "alone") == (1, 1)
+
+
+def test_in_zookeeper_mode_a_move_is_no_growth(cluster):
+    config = SMALL | {"offsets.topic.num.partitions": 1, "offsets.topic.replication.factor": 2}
+    nodes = cluster.on_zookeeper(cluster.ensemble(1), config)
+    created(nodes, "orders")
+    use_internal_topics(nodes)
+
+    for replicas in ("1,2", "1,3", "2,3"):
+        nodes.run("reassign", "__consumer_offsets-0", "--to", replicas, "--wait")
+
+    assert shape(nodes, "__consumer_offsets") == (2, 1)
+
+
+def test_in_zookeeper_mode_replicas_that_all_return_empty_wait_for_an_unclean_election(cluster):
+    nodes = cluster.on_zookeeper(cluster.ensemble(1), SMALL)
+    nodes.create_topic("orders", [[2, 3]])
+    nodes.run("produce", "orders", input="old\n")
+
+    for node in nodes.nodes[1:]:
+        node.stop()
+    for node in nodes.nodes[1:]:
+        shutil.rmtree(node.data)
+        node.start()
+    state = "/brokers/topics/orders/partitions/0/state"
+    eventually(lambda: nodes.read(state)["isr"] == [], "an empty replica stays in the ISR")
+
+    assert nodes.read(state)["leader"] == -1
+    nodes.run("elect", "orders", "--unclean")
+    nodes.run("produce", "orders", input="new\n")
+    assert nodes.run("consume", "orders", "--from-beginning", "-e").stdout == "new\n"
 
 
 @pytest.mark.parametrize("release", [None, "3.9"], ids=["with-elr", "without-elr"])
@@ -139,3 +181,20 @@ def test_a_lost_only_replica_waits_for_its_disk_or_for_an_unclean_election(clust
     nodes.run("elect", "--all", "--unclean")
     nodes.run("produce", "lost", input="new\n")
     assert nodes.run("consume", "lost", "--from-beginning", "-e").stdout == "new\n"
+
+
+def test_an_only_replica_also_waits_if_its_new_disk_has_the_old_directory_id(cluster):
+    nodes = cluster(3)
+    with nodes.node(1).ask() as connection:
+        assert connection.create_topic("orders", replicas=[[3]])[0] == 0
+    nodes.run("produce", "orders", input="old\n")
+
+    nodes.node(3).stop()
+    shutil.rmtree(nodes.node(3).data)
+    nodes.format([nodes.node(3)])
+    nodes.node(3).start()
+
+    eventually(lambda: "orders-0 stays offline" in nodes.node(3).log(), "the replica leads")
+    assert "elect TOPIC --unclean" in nodes.run("status", code=1).stdout
+    nodes.run("elect", "orders", "--unclean")
+    nodes.run("produce", "orders", input="new\n")
