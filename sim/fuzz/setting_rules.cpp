@@ -335,6 +335,8 @@ Duration draw_time(Scale scale, const Plan& plan, Dice& dice) {
 SettingRule rule_of(const config::Definition& setting) {
     using enum config::Relation;
     if (setting.relation == lowest_of_groups) return in_range(0, 1);
+    if (setting.section == ensemble_section && setting.key == settings::glasslog_defaults.key)
+        return never("in zoo.cfg, it only chooses the addresses that the process binds");
     const bool is_synonym =
         setting.relation == default_of_topics || setting.relation == override_of_group;
     const std::string_view key = is_synonym ? setting.related_key : setting.key;

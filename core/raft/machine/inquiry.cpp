@@ -23,7 +23,7 @@ Report assumed_report(NodeId from, LeaderEpoch epoch) {
     return {from, epoch == LeaderEpoch(0) ? empty_tail : LogTail{epoch, unknown_end}, {}};
 }
 
-// Of two equal logs, the one with fewer sets knows that its newest is committed.
+// Among equal logs, the one with fewer sets knows that its newest set is committed.
 bool has_newer_voters(const Report& one, const Report& other) {
     if (one.tail != other.tail) return one.tail > other.tail;
     return one.voters.size() < other.voters.size();

@@ -41,8 +41,8 @@
 //    a different voter (is_self, find_progress).
 // 6. A voter that has lost synced records does not stand for election, and votes as if it still had
 //    them, until it has them again (covers_loss).
-// 7. A voter with an empty directory neither votes nor acknowledges until the others have told it
-//    what it may have promised (Inquiry::is_complete, end_inquiry).
+// 7. A voter with an empty directory neither votes nor acknowledges until the others have reported
+//    their epochs and log ends (Inquiry::is_complete, end_inquiry).
 //
 // Timeouts, pre-votes and resigning only serve progress: no rule above depends on a clock. The
 // nodes must not lie, and the driver must notice what a disk has lost. CHECKs and invariants.cpp

@@ -48,8 +48,8 @@ MUTANTS = {
         "event.reader.is_follower() && reply.error == WireError::none;"),
     "a leader keeps the progress of its followers in the next epoch": (
         "core/replication/partition/leading.cpp",
-        "    state_.leader_high_watermark = state_.high_watermark;\n    state_.followers.clear();\n",
-        "    state_.leader_high_watermark = state_.high_watermark;\n"),
+        "former = std::exchange(state_.followers, {});",
+        "former = state_.followers;"),
     "the end of a follower never decreases": (
         "core/replication/partition/followers.cpp",
         "    follower->log_end = event.offset;",

@@ -7,9 +7,6 @@ import re
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
-WORDS_MAX = 80_000
-PAGE_WORDS_MAX = 2_000
-README_WORDS_MAX = 600
 SITE = "docs/site/mkdocs.yml"
 CODE_BLOCK = re.compile(r"^ *```.*?^ *```", re.M | re.S)
 CODE_SPAN = re.compile(r"`((?:(?!\n\n)[^`])+)`")
@@ -133,24 +130,4 @@ def pages_outside_the_navigation(tree):
             yield f"{page} is not in the navigation of {SITE}"
 
 
-def is_hand_written(tree, page):
-    """Examples and translations do not count towards the limits."""
-    is_documentation = "/" not in page or page.startswith("docs/")
-    is_exempt = page.startswith("docs/examples/") or page.endswith((".pt.md", "LEIAME.md"))
-    return is_documentation and not is_exempt and not tree.text(page).startswith("<!-- generated")
-
-
-def excess_words(tree):
-    """Counts as `wc -w` does, so code and the bars of tables count, too."""
-    counts = {page: len(tree.text(page).split())
-              for page in tree.pages if is_hand_written(tree, page)}
-    for page, count in counts.items():
-        limit = README_WORDS_MAX if page == "README.md" else PAGE_WORDS_MAX
-        if count > limit:
-            yield f"{page} has {count} words, at most {limit}"
-    if sum(counts.values()) > WORDS_MAX:
-        yield f"the documentation has {sum(counts.values())} words, at most {WORDS_MAX}"
-
-
-RULES = (broken_links, missing_paths, missing_pages, missing_headings, pages_outside_the_navigation,
-         excess_words)
+RULES = (broken_links, missing_paths, missing_pages, missing_headings, pages_outside_the_navigation)

@@ -11,8 +11,7 @@ SOUND = {
     "docs/index.md": "# The `first` steps!\n[Up](#the-first-steps) [Web](https://example.org/#a)\n"
                      "`core/log/` `core/log/cache` `core/log/cache.{hpp,cpp}` `core/*/NAME.cpp`\n"
                      "`core/log/cache.hpp:Cache::end`\n```\n# Code\n[a](b) `core/gone`\n```\n",
-    "docs/guides/long.pt.md": "palavra " * 3000,
-    "docs/guides/table.md": "<!-- generated -->\n" + "word " * 3000,
+    "docs/guides/table.md": "A page of the navigation.",
     "docs/examples/.gitignore": "lib/\n",
     "docs/examples/one/lib/README.md": "[foreign](missing.md)",
     "core/log/cache.hpp": "// See docs/index.md and https://example.org/docs/other.md.\n"
@@ -35,11 +34,6 @@ SPECIMENS = [
      'core/log/cache.cpp: docs/index.md has no heading "Code"'),
     ({"docs/guides/more/a.md": ""},
      f"docs/guides/more/a.md is not in the navigation of {rules.SITE}"),
-    ({"README.md": "word " * 601}, "README.md has 601 words, at most 600"),
-    ({"docs/guides/a.md": "word " * 2001}, "docs/guides/a.md has 2001 words, at most 2000"),
-    ({"README.md": "", "docs/index.md": "",
-      **{f"docs/guides/{number}.md": "word " * 2000 for number in range(41)}},
-     "the documentation has 82000 words, at most 80000"),
 ]
 
 

@@ -47,7 +47,7 @@ def test_a_new_broker_is_filled_drained_and_removed(cluster):
     assert "throttled" not in run(nodes, "config describe --topic orders").stdout
 
     run(nodes, "decommission 3 --drain-only")
-    run(nodes, "topic create more --partitions 6")
+    run(nodes, "topic create more --partitions 6 --replication-factor 1")
     assert "cordoned" in run(nodes, "reassign more-0 --to 3", code=1).stderr
     assert replica_counts(nodes) == {1: 9, 2: 9}
     run(nodes, "decommission 3 --cancel")
