@@ -95,10 +95,9 @@ TEST(ScriptTest, ReadsTheWordsOfOlderVersions) {
 
     ASSERT_TRUE(script) << script.error().text();
     EXPECT_EQ(script->world.snapshot_chunks, 70U);
-    EXPECT_EQ(
-        text(*script),
-        "nodes 3 1 0\nkraft 1\nseed 1\nfast 50\nlatency 5000000\nsync-time 4000000\njoins 1\n"
-        "asks 0\nchunks 70\nmistake raft-figure-8\nexpect leader-completeness\n"
+    EXPECT_EQ(text(*script),
+              "nodes 3 1 0\nkraft 1\nseed 1\nfast 50\nlatency 5000000\nsync-time 4000000\njoins 1\n"
+              "asks 0\nchunks 70\nmistake raft-figure-8\nexpect leader-completeness\n"
               "settle 1000\n");
 }
 
