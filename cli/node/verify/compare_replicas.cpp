@@ -110,9 +110,12 @@ private:
                       batch->is_crc_right()};
             if (keys_ && digest.is_intact) digest.content = content_of(*batch);
             has_seen_compaction_ |= shows_compaction(*batch, std::exchange(expected, digest.end));
+            rest = rest.subspan(batch->size());
+            // The replicas end their responses at different batches, so some are read again.
+            if (digest.end <= counted_ends_[node]) continue;
+            counted_ends_[node] = digest.end;
             report_.bytes += batch->size();
             ++report_.batch_count;
-            rest = rest.subspan(batch->size());
         }
         return window;
     }
@@ -124,6 +127,7 @@ private:
         const VerifyReport before = report_;
         const auto read_with = [&](std::optional<KeyComparison> keys) {
             report_ = before;
+            counted_ends_.clear();
             keys_ = std::move(keys);
             return read(replicas, isr);
         };
@@ -319,6 +323,7 @@ private:
     bool is_deleting_ = true;
     bool has_seen_compaction_ = false;
     std::map<NodeId, Offset> starts_;
+    std::map<NodeId, Offset> counted_ends_;
     std::optional<KeyComparison> keys_;  // while the log is read as a compacted one
     VerifyReport report_;
 };

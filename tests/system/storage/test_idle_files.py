@@ -66,7 +66,8 @@ extern "C" int fdatasync(int file) {
 def test_a_failed_sync_of_an_idle_log_fails_its_directory(cluster, tmp_path, is_apart):
     library = tmp_path / "failing_sync.so"
     subprocess.run(["g++", "-shared", "-fPIC", "-xc++", "-", "-o", library], input=FAILING_SYNC, text=True, check=True)
-    node = cluster(config={"metadata.log.dir": tmp_path / "metadata"} if is_apart else {}, start=False)
+    apart = {"metadata.log.dir": tmp_path / "metadata"} if is_apart else {}
+    node = cluster(config={"glasslog.durable.acks": "false", **apart}, start=False)
     node.launch({**os.environ, "LD_PRELOAD": str(library)}).wait_for_answer()
     require_times_of_birth(node)
     fill(node)
