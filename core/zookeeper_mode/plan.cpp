@@ -233,8 +233,9 @@ void Plan::settle(const metadata::Topic& topic,
     // If all replicas are empty, a leader would give the offsets of the lost records to others, and
     // groups would skip these. An empty ISR also keeps the next controller from electing one.
     const auto is_emptied = [&](NodeId id) { return emptied.contains(id); };
-    if (state.leader == no_node && !state.isr.empty() &&
+    if (state.leader == no_node && state.isr.size() == 1 &&
         std::ranges::all_of(state.replicas, is_emptied) &&
+        (before.leader == no_node || restarted(state.isr.front())) &&
         config::has_safe_defaults(options_.controller.file)) {
         state.isr.clear();
         state.last_known_elr.clear();

@@ -91,6 +91,7 @@ void ActiveController::take_cluster(StoredCluster cluster,
     arm_timer();
     replay(records_of(cluster));
     trusted_epochs_ = std::move(cluster.trusted_epochs);
+    emptied_.clear();
     replay_brokers(cluster.brokers);
     links_.drop_all();
     have_brokers_changed_ = true;
@@ -207,9 +208,10 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         doubted_.erase(id);
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
         emptied_.erase(id);
-        if (broker.previous_epoch == epoch_of_new_directory) emptied_.insert(id);
-        if (emptied_.contains(id) && known != trusted_epochs_.end() &&
+        // The znode of a broker's first registration says "new" for as long as its session lasts.
+        if (broker.previous_epoch == epoch_of_new_directory && known != trusted_epochs_.end() &&
             known->second != broker.epoch) {
+            emptied_.insert(id);
             log(trace::LogLevel::warning,
                 fmt::format(
                     "broker {} has returned with an empty directory; a partition that has lost "
