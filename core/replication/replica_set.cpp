@@ -299,6 +299,7 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
         setup.how.is_foreign = folder->is_foreign;
+        setup.how.may_have_lost_seal = folder->had_seal && !was_clean;
         // A sole replica that syncs its records lets no file lag; see Replica::configure_log().
         setup.how.is_synced =
             folder->is_synced && (setup.how.has_replicas || !settings.syncs_records());

@@ -35,7 +35,8 @@ FoundPartition OpenedDirectory::partition_in(const PartitionName& name, std::str
             .log_start = at(CheckpointKind::log_start).value_or(Offset(0)),
             .high_watermark = at(CheckpointKind::high_watermark),
             .clean_end = at(CheckpointKind::clean_end).value_or(Offset(0)),
-            .is_foreign = is_foreign};
+            .is_foreign = is_foreign,
+            .had_seal = had_seals};
 }
 
 LogDirectories::LogDirectories(const runtime::Runtime& runtime,
@@ -169,6 +170,7 @@ void LogDirectories::promote(std::size_t index,
         opened.partitions.push_back(opened.partition_in(name, path));
         opened.partitions.back().topic_id = *topic_id;
         opened.partitions.back().is_foreign = true;  // a copy gets its seal when it is opened
+        opened.partitions.back().had_seal = false;
         // The move was interrupted, so nobody has closed this log. It is recovered as after a
         // crash.
         opened.clean_shutdown.reset();

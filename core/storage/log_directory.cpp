@@ -357,6 +357,7 @@ void LogDirectory::State::read_checkpoints() {
         if (!all) return fail_open(all.error());
         opening_->result.checkpoints = std::move(*all);
         opening_->result.is_foreign = small_files_.is_foreign();
+        opening_->result.had_seals = small_files_.had_seals();
         sort_folders();
     });
 }

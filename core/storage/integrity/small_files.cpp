@@ -78,10 +78,10 @@ void SmallFiles::list_folder(std::size_t index, Writers writers, runtime::IoDone
     while (index < entries_.size() && !is_folder_of_log(entries_[index]))
         ++index;
     if (index == entries_.size() || (authorship_.has_seal && !is_adopting_)) {
-        const bool has_copy =
-            has_entry_named(entries_, fmt::format("{}{}", meta_file_name, copy_suffix));
-        const bool is_ours = writers == Writers::only_glasslog && has_copy && !is_adopting_ &&
-                             authorship_.has_unsealed_records;
+        had_seals_ = !is_adopting_ &&
+                     has_entry_named(entries_, fmt::format("{}{}", meta_file_name, copy_suffix));
+        const bool is_ours =
+            writers == Writers::only_glasslog && had_seals_ && authorship_.has_unsealed_records;
         is_foreign_ = writers == Writers::unchecked || !(authorship_.has_seal || is_ours);
         is_meta_foreign_ =
             writers == Writers::unchecked || (!is_ours && authorship_.is_meta_foreign(entries_));

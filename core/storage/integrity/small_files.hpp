@@ -39,6 +39,9 @@ public:
     // True if a log without a seal is not damaged.
     bool is_foreign() const { return is_foreign_ || is_adopting_; }
 
+    // True if Glasslog has sealed the logs before, whether or not Kafka has used them since.
+    bool had_seals() const { return had_seals_; }
+
     // Damage that has happened since the last write is reported before it is overwritten.
     void write_checkpoint(CheckpointKind kind,
                           const OffsetCheckpoint& offsets,
@@ -72,6 +75,7 @@ private:
     bool is_foreign_ = true;
     bool is_meta_foreign_ = true;
     bool is_adopting_ = false;
+    bool had_seals_ = false;
     bool has_own_marker_ = false;  // Glasslog has made the last shutdown, which was clean
     PairVerdict meta_;
     std::array<std::unique_ptr<CheckedFile>, checkpoint_kind_count> checkpoints_;
