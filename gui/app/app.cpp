@@ -9,7 +9,7 @@
 #include "gui/app/screens/cluster_screen.hpp"
 #include "gui/app/screens/start_screen.hpp"
 #include "gui/app/screens/workshop_screen.hpp"
-#include "gui/workshop/text/appendix.hpp"
+#include "gui/workshop/text/rewrites.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -313,11 +313,16 @@ void App::open_start() {
 }
 
 void App::open_workshop() {
+    parts_->workshop.resume();
     parts_->show(Tab::workshop);
 }
 
 void App::open_workshop(const std::string& scenario, const GuestConsent& consent) {
-    parts_->open_document(scenario, consent, Keeping::at_once);
+    if (consent.folder().empty()) return parts_->open_document(scenario, {}, Keeping::at_once);
+    // The next visit has no consent, so a look at such a file must not make it the last document.
+    parts_->open_document(workshop::with_guests_in(scenario, consent.folder()),
+                          consent,
+                          Keeping::when_changed);
 }
 
 void App::open_lesson(const std::string& name, std::optional<std::size_t> stop) {
@@ -328,10 +333,8 @@ void App::open_lesson_text(const std::string& scenario, std::optional<std::size_
     parts_->show_lesson(parts_->lesson.open_text(scenario), stop);
 }
 
-// A document stays one, also if its last gesture was undone and only a narration is left.
 void App::open_scenario(const std::string& scenario, Keeping keeping) {
-    if (is_lesson_text(scenario) && workshop::Document::read(scenario).sections.empty())
-        return open_lesson_text(scenario);
+    if (is_lesson_text(scenario)) return open_lesson_text(scenario);
     parts_->open_document(scenario, {}, keeping);
 }
 

@@ -25,6 +25,9 @@ public:
     // Allows the guests of this text, if it is valid. `folder` is the absolute one of its file.
     GuestConsent(const std::string& scenario, std::string folder, sim::GuestHostFactory host);
 
+    // Empty without a consent.
+    const std::string& folder() const { return folder_; }
+
     // Gives the scenario a host if all its guests are allowed, and fails otherwise.
     Expected<void, InputError> admit(sim::Scenario& scenario, const std::string& where) const;
 

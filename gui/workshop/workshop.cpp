@@ -363,7 +363,7 @@ std::uint64_t Workshop::revision() const {
 Expected<void, InputError> Workshop::replace(const std::string& scenario) {
     workshop::Script script = TRY(workshop::Script::read(scenario, consent()));
     const Instant time = script.last_move_time();
-    parts_->title.reset();
+    if (parts_->title != script.scenario().title) parts_->title.reset();
     parts_->revise(parts_->history.rewrite({std::move(script), time, time}, now()));
     play(true);
     return {};

@@ -26,14 +26,19 @@ Bilingual written_title_of(const std::string& text) {
     return {title.en, title.pt.empty() ? title.en : title.pt};
 }
 
+std::optional<int> number_in(const std::string& name, const std::string& stem) {
+    if (!name.starts_with(stem + "-")) return std::nullopt;
+    return parse_digits<int>(name.substr(stem.size() + 1));
+}
+
 // "My cluster" in the file my-cluster-2 is "My cluster 2".
 Bilingual numbered_title_of(const StoredDocument& document) {
     const Bilingual title = written_title_of(document.text);
     for (const std::string& words : {title.en, title.pt}) {
-        const std::string stem = file_name_for(words) + "-";
-        if (!document.name.starts_with(stem)) continue;
-        const std::string number = document.name.substr(stem.size());
-        if (parse_digits<int>(number)) return {title.en + " " + number, title.pt + " " + number};
+        if (const auto number = number_in(document.name, file_name_for(words))) {
+            const std::string suffix = " " + std::to_string(*number);
+            return {title.en + suffix, title.pt + suffix};
+        }
     }
     return title;
 }
@@ -43,8 +48,11 @@ Bilingual numbered_title_of(const StoredDocument& document) {
 std::optional<std::string> Documents::resume() {
     adopt_slot();
     if (const StoredDocument own = store().recall(); !own.text.empty()) {
+        // A browser also reloads tabs by itself, which must not hide what others have saved since.
+        begin(own.text);
         stored_ = own;
-        save(own.text);
+        title_ = numbered_title_of(own);
+        if (own.name.empty()) save(own.text);
         return own.text;
     }
     const std::vector<Entry> last = recent(1);
@@ -65,9 +73,9 @@ std::string Documents::open(const StoredDocument& document) {
 void Documents::begin(const std::string& text) {
     if (std::exchange(problem_, std::nullopt) && std::ranges::count(refused_, text_) == 0)
         refused_.push_back(text_);
-    stored_ = {};
+    stored_ = {find(text), text};
     text_ = text;
-    title_ = written_title_of(text);
+    title_ = numbered_title_of(stored_);
 }
 
 void Documents::save(const std::string& text) {
@@ -108,13 +116,19 @@ std::string Documents::file_name_of(const std::string& text) const {
     return file_name_for(Translator(navigator_.appearance().language)(written_title_of(text)));
 }
 
-// Returns the name. A document that has just this text already is used again.
+// Returns the name of a document that has just this text and is named after its title, if any.
+std::string Documents::find(const std::string& text) const {
+    const std::string stem = file_name_of(text);
+    for (const std::string& name : store().names()) {
+        if ((name == stem || number_in(name, stem)) && store().read(name) == text) return name;
+    }
+    return {};
+}
+
 Expected<std::string, Phrase> Documents::create(const std::string& text) {
+    if (std::string name = find(text); !name.empty()) return name;
     const std::string stem = file_name_of(text);
     const std::vector<std::string> taken = store().names();
-    for (const std::string& name : taken) {
-        if (name.starts_with(stem) && store().read(name) == text) return name;
-    }
     for (int number = 1; number <= namesakes_max; ++number) {
         const std::string name = number == 1 ? stem : stem + "-" + std::to_string(number);
         if (std::ranges::count(taken, name) > 0) continue;
@@ -148,8 +162,10 @@ std::vector<Documents::Entry> Documents::recent(std::size_t count_max) {
         entries.insert(entries.begin(), {{"", text}, written_title_of(text)});
     for (const std::string& name : names_by_use()) {
         if (entries.size() >= count_max) break;
-        const StoredDocument document{name, name == stored_.name ? "" : store().read(name)};
-        if (!document.text.empty()) entries.push_back({document, numbered_title_of(document)});
+        const StoredDocument document{name, store().read(name)};
+        const bool is_open = name == stored_.name && document.text == stored_.text;
+        if (!is_open && !document.text.empty())
+            entries.push_back({document, numbered_title_of(document)});
     }
     return entries;
 }

@@ -27,7 +27,7 @@ public:
     // Opens an entry of recent(), and returns its present text.
     std::string open(const StoredDocument& document);
 
-    // Opens a new document, which the first save() puts into the store.
+    // Opens a new document, which the first save() puts into the store unless it is there already.
     void begin(const std::string& text);
 
     // A new title also renames the file.
@@ -54,6 +54,7 @@ private:
     DocumentStore& store() const { return navigator_.platform().documents(); }
 
     std::string file_name_of(const std::string& text) const;
+    std::string find(const std::string& text) const;
     Expected<std::string, Phrase> create(const std::string& text);
     Expected<void, Phrase> write(const std::string& text);
     std::vector<std::string> names_by_use();

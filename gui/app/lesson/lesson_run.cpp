@@ -4,6 +4,7 @@
 #include "gui/stage/model/harm.hpp"
 #include "gui/workshop/playback/playback.hpp"
 #include "gui/workshop/settings.hpp"
+#include "gui/workshop/text/appendix.hpp"
 #include "gui/workshop/text/pieces.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/language/head.hpp"
@@ -38,7 +39,8 @@ LessonRun::Result result_in(const sim::RunReport& report) {
 bool is_lesson_text(const std::string& scenario) {
     const auto parsed = sim::parse_scenario(scenario, "scenario");
     return parsed && parsed->stage && parsed->branches.empty() &&
-           sim::head_of(*parsed).has_narration;
+           sim::head_of(*parsed).has_narration &&
+           workshop::Document::read(scenario).sections.empty();
 }
 
 Expected<std::unique_ptr<LessonRun>, InputError> LessonRun::open(const std::string& scenario) {

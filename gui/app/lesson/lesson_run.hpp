@@ -15,7 +15,8 @@ namespace glasslog::gui {
 
 enum class LessonKind : std::uint8_t { lesson, twin, exercise };
 
-// True if the scenario is staged and narrated, and has no gestures of the workshop.
+// True if the scenario is staged and narrated, and has no gestures of the workshop, not even
+// undone ones.
 bool is_lesson_text(const std::string& scenario);
 
 // Returns the scenario without its explanation, speaker's notes, homework and comments. One that

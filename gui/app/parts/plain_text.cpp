@@ -16,6 +16,11 @@ bool is_plain_text(const std::string& bytes) {
     return bytes.find('\0') == bytes.npos;
 }
 
+std::string_view without_byte_order_mark(std::string_view text) {
+    constexpr std::string_view mark = "\xEF\xBB\xBF";
+    return text.substr(text.starts_with(mark) ? mark.size() : 0);
+}
+
 std::string file_name_for(const std::string& title) {
     constexpr std::size_t name_bytes_max = 80;
     std::string plain = in_lower_case(title);

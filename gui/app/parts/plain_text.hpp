@@ -3,6 +3,7 @@
 // Texts as a search compares them, and as files are named.
 
 #include <string>
+#include <string_view>
 
 namespace glasslog::gui {
 
@@ -11,6 +12,8 @@ std::string in_lower_case(std::string text);
 
 // False for the bytes of a picture, or of another file that is no text.
 bool is_plain_text(const std::string& bytes);
+
+std::string_view without_byte_order_mark(std::string_view text);
 
 // "O que é o Kafka?" becomes "o-que-é-o-kafka".
 std::string file_name_for(const std::string& title);

@@ -66,6 +66,14 @@ double draw_explanation(Surface& surface, Size size, const Explanation& explanat
     return draw_causes(surface, box, explanation.causes);
 }
 
+// True if the user has edited the card since it has sent this record.
+bool is_outdated(const Gesture& gesture, const StageView& view) {
+    const auto* const send = std::get_if<gestures::Send>(&gesture);
+    if (send == nullptr || !view.drafts.contains(send->producer)) return false;
+    const Draft& draft = view.drafts.at(send->producer);
+    return draft.key != send->key || draft.value != send->value;
+}
+
 Explanation with_lesson(const Term& term,
                         const std::vector<CourseEntry>& course,
                         const std::string& open_lesson,
@@ -176,6 +184,7 @@ void StagePane::lay_out_why(Composer& composer, const std::string& open_lesson) 
 }
 
 bool StagePane::lay_out_question(Composer& composer) {
+    if (asked_ && is_outdated(asked_->gesture, view)) asked_.reset();
     if (!asked_) return false;
     const Translator& tr = composer.tr();
     const auto cancel = [this] { asked_.reset(); };

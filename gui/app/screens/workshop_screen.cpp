@@ -54,7 +54,12 @@ WorkshopScreen::WorkshopScreen(Navigator& navigator)
                        .rename = [this](const std::string& title) { rename(title); }}) {}
 
 void WorkshopScreen::prepare() {
-    if (workshop_) return;
+    if (!workshop_) resume();
+}
+
+void WorkshopScreen::resume() {
+    save_changes();
+    if (documents_.state() != Documents::State::unchanged) return;
     if (const auto last = documents_.resume()) return show_document(*last);
     open(first_workshop_scenario(), {}, Keeping::when_changed);
 }

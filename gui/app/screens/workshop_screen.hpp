@@ -15,8 +15,11 @@ public:
     explicit WorkshopScreen(Navigator& navigator);
 
     // Opens the last document or the first cluster, unless one is open. Call it, or one of the
-    // next two, before the screen is shown.
+    // next three, before the screen is shown.
     void prepare();
+
+    // Does the same, also in place of a document that the user has only looked at.
+    void resume();
 
     // A scenario with an error opens in the editor.
     void open(const std::string& scenario, const GuestConsent& consent, Keeping keeping);

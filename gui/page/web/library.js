@@ -3,6 +3,7 @@
 export const entries = JSON.parse(document.getElementById("scenarios").textContent);
 
 export const textLengthMax = 100_000;
+export const fileBytesMax = 4 << 20;  // that of gui/workshop/limits.hpp
 
 const played = entries.filter(({ kind }) => kind !== "twin");
 

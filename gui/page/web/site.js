@@ -11,7 +11,7 @@ import { isInClass } from "./debug/classroom.js";
 import { Debug } from "./debug/debug.js";
 import { showFailure } from "./dialogs.js";
 import { language, set, tr } from "./dom.js";
-import { baseOf, entryNamed, entryOf, expand, textLengthMax, textOf } from "./library.js";
+import { baseOf, entryNamed, entryOf, expand, fileBytesMax, textLengthMax, textOf } from "./library.js";
 import { Screens } from "./screens/screens.js";
 import { bareAddress, linkOf, remember, scenariosIn, visit } from "./share.js";
 
@@ -63,7 +63,7 @@ export class Site {
     openText(given) {
         const text = plainText(given);
         const isLink = /^\s*\S+#\S+\s*$/.test(text);
-        const isForWorkshop = !isLink && !baseOf(text) && text.length <= textLengthMax;
+        const isForWorkshop = !isLink && !baseOf(text) && text.length <= fileBytesMax;
         if (isForWorkshop) return this.showScreens("open_scenario", text);
         const error = isLink ? this.#openLink(text) : this.open(text);
         if (error) this.#say(tr("This cannot be opened: %1", error));

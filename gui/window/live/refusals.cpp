@@ -148,9 +148,9 @@ std::optional<Phrase> live_refusal(const Gesture& gesture, const LiveFacts& fact
 std::optional<Phrase> live_question(const Gesture& gesture, const LiveFacts& facts) {
     if (facts.is_temporary) return std::nullopt;
     if (const auto* const send = std::get_if<gestures::Send>(&gesture)) {
-        return phrase(
-            "Write this record to topic %1? Its consumers will read it. This cannot be undone.",
-            facts.producers.at(send->producer).topic);
+        return phrase("Write “%1” to topic %2? Its consumers will read it. This cannot be undone.",
+                      send->value,
+                      facts.producers.at(send->producer).topic);
     }
     if (const auto* const growth = std::get_if<gestures::SetPartitions>(&gesture)) {
         return phrase(

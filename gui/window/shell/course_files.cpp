@@ -2,7 +2,9 @@
 
 #include "core/base/encoding/form_encoding.hpp"
 #include "core/os/process.hpp"
+#include "gui/app/parts/plain_text.hpp"
 #include "gui/window/paint/painter.hpp"
+#include "gui/workshop/limits.hpp"
 #include "gui/workshop/text/pieces.hpp"
 
 #include <algorithm>
@@ -10,10 +12,8 @@
 namespace glasslog::gui {
 namespace {
 
-constexpr std::size_t scenario_file_bytes_max = 1 << 20;
-
 Expected<std::string, Phrase> read_scenario_text(const QString& path) {
-    const auto bytes = os::read_file(path.toStdString(), scenario_file_bytes_max);
+    const auto bytes = os::read_file(path.toStdString(), workshop::scenario_bytes_max);
     if (bytes) return std::string(as_text(bytes->view()));
     return Unexpected{phrase("Cannot read %1: %2", path.toStdString(), bytes.error().reason())};
 }
@@ -75,8 +75,7 @@ QString CourseFiles::installed_path(const std::string& name) {
 }
 
 std::string CourseFiles::expanded(std::string_view text) {
-    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-    if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+    text = without_byte_order_mark(text);
     std::string scenario = scenario_in_link(text).value_or(std::string(text));
     std::erase(scenario, '\r');
     const std::vector<workshop::SplitLine> lines = workshop::split_lines(scenario);

@@ -1,6 +1,7 @@
 #include "gui/window/shell/document_folder.hpp"
 
 #include "core/os/process.hpp"
+#include "gui/app/parts/plain_text.hpp"
 
 #include <QFile>
 #include <QFileInfo>
@@ -21,7 +22,8 @@ std::string DocumentFolder::path_of(const std::string& name) const {
 
 std::string DocumentFolder::read(const std::string& name) {
     const auto bytes = os::read_file(path_of(name));
-    return bytes ? std::string(as_text(bytes->view())) : std::string();
+    const std::string text(bytes ? without_byte_order_mark(as_text(bytes->view())) : "");
+    return is_plain_text(text) ? text : "";
 }
 
 // A file system without locks still has the comparison of the texts.

@@ -131,6 +131,21 @@ std::string without_titles(const SplitLine& line) {
     return out.append(line.text.substr(copied));
 }
 
+std::string with_guest_in(const SplitLine& line, const std::string& folder) {
+    std::string text(line.text);
+    const auto is_quoted = [&](std::size_t index) {
+        return index < line.pieces.size() && line.pieces[index].kind == Piece::Kind::quoted;
+    };
+    if (line.word(0) != "guest" || !is_quoted(2)) return text;
+    for (std::size_t i = 3; i < line.pieces.size(); ++i) {
+        if (line.word(i) != "in" || !is_quoted(i + 1)) continue;
+        const Piece& directory = line.pieces[i + 1];
+        if (directory.text.starts_with("\"/")) return text;
+        return text.insert(directory.begin + 1, folder + "/");
+    }
+    return text.insert(line.pieces[2].end(), fmt::format(" in \"{}\"", folder));
+}
+
 }  // namespace
 
 std::string title_from(std::string typed) {
@@ -159,6 +174,14 @@ std::string with_title(const std::string& scenario, const std::string& title) {
         const std::string rest = without_titles(line);
         if (!rest.empty() || line.is_blank()) out += rest + '\n';
     }
+    return out;
+}
+
+std::string with_guests_in(const std::string& scenario, const std::string& folder) {
+    if (folder.find('"') != folder.npos) return scenario;  // The language cannot quote it.
+    std::string out;
+    for (const SplitLine& line : split_lines(scenario))
+        out += with_guest_in(line, folder) + '\n';
     return out;
 }
 

@@ -25,4 +25,7 @@ Bilingual title_in(const std::string& scenario);
 // Gives the scenario, which need not be valid, this one title for all languages.
 std::string with_title(const std::string& scenario, const std::string& title);
 
+// Makes the directories of the guests absolute, so that a copy of a file in this folder finds them.
+std::string with_guests_in(const std::string& scenario, const std::string& folder);
+
 }  // namespace glasslog::gui::workshop

@@ -19,7 +19,10 @@ public:
         return MemoryStore::replace(known, text);
     }
 
+    StoredDocument recall() override { return of_tab; }
+
     bool is_full = false;
+    StoredDocument of_tab;
 };
 
 class RecordingPlatform final : public Platform {

@@ -350,6 +350,8 @@ public:
             model_.brokers.push_back({.node = {NodeId(id), "b" + std::to_string(id), state}});
         }
         model_.topics.push_back({.name = "orders"});
+        model_.producers.push_back(
+            {.node = {NodeId(9), "you", trace::NodeState::up}, .topic = "orders"});
     }
 
     Progress advance(Duration /*elapsed*/) override { return {}; }
@@ -428,6 +430,11 @@ TEST_F(AppTest, AChangeOfAnAttachedClusterWaitsForTheAnswerToItsQuestion) {
     press("switch/b2");
     press("question/confirm");
     EXPECT_EQ(cluster.change_count, 1);
+
+    press("send/you");
+    ASSERT_NE(control("question/confirm"), nullptr);
+    type_into("value/you", "another record");
+    EXPECT_EQ(control("question/confirm"), nullptr);
 }
 
 TEST_F(AppTest, TheNextVisitHasTheChosenAppearance) {

@@ -111,6 +111,58 @@ TEST_F(DocumentTest, ADocumentThatAnotherWindowHasChangedIsNotOverwritten) {
     EXPECT_THAT(platform_.files.read("my-cluster-2"), ContainsRegex("shared.*add broker"));
 }
 
+TEST_F(DocumentTest, AReloadOfAnOldTabLeavesTheNewerDocumentTheLastOne) {
+    enter();
+    send("monday");
+    const std::string monday = platform_.document();
+    send("tuesday");
+
+    platform_.files.of_tab = {"my-cluster", monday};
+    visit_again();
+    enter();
+    EXPECT_THAT(shown(), Not(HasSubstr("tuesday")));
+    EXPECT_THAT(names(), ElementsAre("my-cluster"));
+    use({"document", "document/recent/0"});
+
+    EXPECT_THAT(shown(), HasSubstr("tuesday"));
+}
+
+TEST_F(DocumentTest, TheWorkshopReturnsFromAnUnchangedLinkToTheUsersCluster) {
+    enter();
+    send("mine");
+    app_.open_scenario(foreign_cluster, Keeping::when_changed);
+
+    enter();
+
+    EXPECT_THAT(shown(), HasSubstr("mine"));
+}
+
+TEST_F(DocumentTest, AnEqualFileUnderAnotherNameIsLeftAlone) {
+    enter();
+    send("monday");
+    const std::string text = platform_.document();
+    ASSERT_TRUE(platform_.files.replace({"my-cluster", text}, ""));
+    ASSERT_TRUE(platform_.files.replace({"my-cluster-backup", ""}, text));
+
+    app_.open_scenario(text);
+    ASSERT_TRUE(rest());
+    send("tuesday");
+
+    EXPECT_EQ(platform_.files.read("my-cluster-backup"), text);
+}
+
+TEST_F(DocumentTest, ANewTitleOutlastsTheUndoOfAnEdit) {
+    enter();
+    use({"add-broker"});
+    rename("Shop");
+    use({"script"});
+    type_into("editor", shown() + "# edited\n");
+
+    use({"editor/run", "undo"});
+
+    EXPECT_THAT(names(), ElementsAre("shop"));
+}
+
 TEST_F(DocumentTest, BranchesAndRedoComeBackAndStillDissolve) {
     enter();
     send("original");

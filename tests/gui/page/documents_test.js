@@ -107,6 +107,12 @@ asStudent("a change of another person's link leaves the user's cluster in Recent
     assert.match(await shown(student), /mine/);
 });
 
+asStudent("a file opens although it is too long for a link", workshop, laptop, async (student) => {
+    await openFile(student, "long.scenario", theirs + "# a line of the teacher's notes\n".repeat(4000));
+
+    await student.tab.waitForFunction(() => document.title.startsWith("Theirs"));
+});
+
 asStudent("two tabs each keep their work", workshop, laptop, async (student) => {
     await send(student, "left");
     const second = await student.inNewTab(workshop);

@@ -88,3 +88,32 @@ def test_the_cluster_that_version_1_has_stored_opens_whole(home):
 
     text = home.documents()["old-shop"]
     assert 'value "pão"' in text and "today" in text and "#| cluster half written" in text
+
+
+@pytest.mark.quick
+def test_a_document_that_an_editor_has_saved_with_a_byte_order_mark_goes_on(home):
+    home.visit("monday")
+    file = home.folder / "my-cluster.scenario"
+    file.write_text(file.read_text(), encoding="utf-8-sig")
+
+    home.visit("tuesday")
+
+    assert list(home.documents()) == ["my-cluster"]
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("option", "folder"), [("", "shop"), (' in "bin" restarts', "shop/bin")])
+def test_a_document_with_a_guest_finds_its_program(home, programs, option, folder):
+    (home.path / folder).mkdir(parents=True)
+    (home.path / folder / "word").write_text("here")
+    scenario = home.path / "shop/mine.scenario"
+    scenario.write_text("stage records\ncluster brokers 1\ntopic orders\nload shop produce orders rate 0/s\n"
+                        f'guest reader "cat word"{option}  # in "other"\nalways guest-survives\n')
+
+    home.visit("monday", "--allow-guests", scenario)
+    [document] = home.folder.glob("*.scenario")
+    home.visit("tuesday", "--allow-guests", document)
+
+    assert f'"cat word" in "{home.path / folder}"' in document.read_text()
+    assert "tuesday" in document.read_text()
+    assert subprocess.run([programs["glasslog"], "sim", "run", document], cwd=home.path, check=False).returncode == 0

@@ -2,7 +2,7 @@
 
 import { showShare } from "../dialogs.js";
 import { el } from "../dom.js";
-import { courseJson, entryNamed, shorten, textLengthMax, textOf } from "../library.js";
+import { courseJson, entryNamed, fileBytesMax, shorten, textOf } from "../library.js";
 import { paint } from "../painter.js";
 import { copy, linkOf, save } from "../share.js";
 
@@ -53,7 +53,7 @@ export class Store {
 }
 
 function chooseFile(onText) {
-    const onchange = async () => onText(await input.files[0].slice(0, 4 * textLengthMax + 1).text());
+    const onchange = async () => onText(await input.files[0].slice(0, fileBytesMax + 1).text());
     const input = el("input", { type: "file", id: "file", hidden: true, onchange });
     document.getElementById("file")?.remove();
     document.body.append(input);

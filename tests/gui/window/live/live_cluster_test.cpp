@@ -190,7 +190,8 @@ TEST_F(LocalClusterTest, AnAttachedStageIsReadOnlyAndThenAsksBeforeALastingChang
 
     cluster->set_locked(false);
     for (const Gesture& gesture : lasting)
-        EXPECT_TRUE(cluster->question_before(gesture)) << gesture.index();
+        ASSERT_TRUE(cluster->question_before(gesture)) << gesture.index();
+    EXPECT_NE(cluster->question_before(lasting.front())->text().find("pizza"), std::string::npos);
 }
 
 TEST_F(LocalClusterTest, ABookmarkMovesOnlyWithoutMembers) {
