@@ -51,10 +51,10 @@ bool do_batches_agree(const BatchDigest* a, const BatchDigest* b, bool is_compac
 }
 
 // An empty batch proves nothing, because --accept-loss leaves those, too.
-bool shows_compaction(const protocol::BatchView& batch, Offset expected) {
+bool shows_compaction(const protocol::BatchView& batch) {
     const bool is_thinned =
         batch.record_count() > 0 && batch.record_count() <= batch.last_offset_delta();
-    return is_thinned || batch.has_delete_horizon() || batch.base_offset() > expected;
+    return is_thinned || batch.has_delete_horizon();
 }
 
 bool has_policy(const std::vector<client::ConfigEntry>& entries, std::string_view policy) {
@@ -109,7 +109,9 @@ private:
                       batch->record_count(),
                       batch->is_crc_right()};
             if (keys_ && digest.is_intact) digest.content = content_of(*batch);
-            has_seen_compaction_ |= shows_compaction(*batch, std::exchange(expected, digest.end));
+            // A gap in only one replica is as likely a hole.
+            if (base > std::exchange(expected, digest.end)) replicas_with_gaps_.insert(node);
+            has_seen_compaction_ |= shows_compaction(*batch) || replicas_with_gaps_.size() > 1;
             rest = rest.subspan(batch->size());
             // The replicas end their responses at different batches, so some are read again.
             if (digest.end <= counted_ends_[node]) continue;
@@ -136,6 +138,7 @@ private:
             return keys_->differences(complete);
         };
         has_seen_compaction_ = false;
+        replicas_with_gaps_.clear();
         const bool needs_keys = is_compacting_ && replicas.size() > 1;
         if (!needs_keys) read_with(std::nullopt);
         // The topic may have had another cleanup.policy.
@@ -322,6 +325,7 @@ private:
     bool is_compacting_ = false;  // by the topic's cleanup.policy
     bool is_deleting_ = true;
     bool has_seen_compaction_ = false;
+    std::set<NodeId> replicas_with_gaps_;
     std::map<NodeId, Offset> starts_;
     std::map<NodeId, Offset> counted_ends_;
     std::optional<KeyComparison> keys_;  // while the log is read as a compacted one
