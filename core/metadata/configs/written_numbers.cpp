@@ -27,14 +27,20 @@ std::map<std::string, std::int16_t> numbers_for_controller(const StaticConfigs& 
     return numbers;
 }
 
-std::optional<std::int64_t> written_by_brokers(const Image& image, std::string_view key) {
+std::optional<std::int64_t> written_by_brokers(const Image& image,
+                                               std::string_view key,
+                                               std::int64_t safe) {
     const std::string feature = feature_of_setting(key);
     std::int64_t highest = 0;
+    std::int64_t least_counted = 1;
     image.brokers.for_each([&](NodeId, const BrokerPtr& broker) {
-        if (const auto found = broker->features.find(feature); found != broker->features.end())
+        if (const auto found = broker->features.find(feature); found != broker->features.end()) {
             highest = std::max<std::int64_t>(highest, found->second.last);
+        } else if (!broker->is_fenced) {
+            least_counted = safe;
+        }
     });
-    return highest > 0 ? std::optional(highest) : std::nullopt;
+    return highest >= least_counted ? std::optional(highest) : std::nullopt;
 }
 
 }  // namespace glasslog::metadata

@@ -18,7 +18,10 @@ namespace glasslog::metadata {
 // Returns the levels that a broker with this file registers, by the name of the feature.
 std::map<std::string, std::int16_t> numbers_for_controller(const StaticConfigs& file);
 
-// Returns the highest value that a registered broker has in its file for one of these two keys.
-std::optional<std::int64_t> written_by_brokers(const Image& image, std::string_view key);
+// Returns the highest value that a registered broker has in its file for one of these two keys. One
+// below `safe` counts only if all running brokers have the key.
+std::optional<std::int64_t> written_by_brokers(const Image& image,
+                                               std::string_view key,
+                                               std::int64_t safe);
 
 }  // namespace glasslog::metadata

@@ -172,7 +172,8 @@ private:
     void store_min_isr() {
         const char* const key = settings::min_insync_replicas.key;
         if (!is_min_isr_left_open(layers_)) return;
-        const std::optional<std::int64_t> written = written_by_brokers(layers_.image, key);
+        const std::optional<std::int64_t> written =
+            written_by_brokers(layers_.image, key, safe_min_isr(safe_replica_count));
         if (written && finalized_level(layers_.image, elr_version) == 0) return;
         const std::int64_t min_isr = written.value_or(safe_min_isr(std::ssize(replicas_.front())));
         if (min_isr > 1) configs_.try_emplace(key, std::to_string(min_isr));
@@ -183,7 +184,8 @@ private:
         const auto& usual = settings::default_replication_factor;
         if (layers_.file.contains(usual.key) || !config::has_safe_defaults(layers_.file))
             return config::value_in(layers_.file, usual);
-        if (const auto written = written_by_brokers(layers_.image, usual.key)) return *written;
+        if (const auto written = written_by_brokers(layers_.image, usual.key, safe_replica_count))
+            return *written;
         add_absent(brokers);
         return safe_replicas_on(std::ssize(brokers));
     }

@@ -79,6 +79,14 @@ def test_a_value_wins_that_only_the_brokers_files_have(cluster, release, config,
     assert created(nodes, "orders") == expected
 
 
+def test_a_weaker_value_in_the_file_of_one_broker_does_not_count_for_all(cluster):
+    nodes = cluster(THREE_BROKERS, start=False)
+    nodes.node(4).own_config |= {"default.replication.factor": 1, "min.insync.replicas": 1}
+    nodes.start()
+
+    assert created(nodes, "orders") == (3, 2)
+
+
 @pytest.mark.quick
 def test_internal_topics_grow_as_brokers_join_and_doctor_names_the_others(cluster, glasslog):
     nodes = cluster(["controller", "broker"], SMALL)
