@@ -324,6 +324,10 @@ private:
     template <typename T>
     T ask(const Event& event);
 
+    LogHealth health() const;
+    void check_health();
+    void check_health_from(Offset from);
+
     const runtime::Runtime& runtime_;
     ReplicaListener& listener_;
     ReplicaObserver* observer_;  // null outside of the simulator
@@ -345,6 +349,8 @@ private:
     LeaderEpoch lost_epoch_ = no_leader_epoch;             // it led when its log became incomplete
     bool is_incomplete_ = false;  // the machine lacks records, and has no role
     DamageState damage_state_;
+    LogHealth checked_health_ = LogHealth::unknown;
+    Instant health_checked_at_;  // never, while a check runs
     Readable readable_;
     bool can_fetch_ = false;
     UniqueFunction<void()> opened_;

@@ -298,8 +298,8 @@ void ReplicaSet::add(const Topic& topic,
         setup.how.is_start_exact = was_clean && has_saved_start(*options_.opened, name);
         setup.how.is_compacted = settings.is_compacting;
         setup.how.clean_end = folder->clean_end;
-        setup.how.is_foreign = folder->is_foreign;
-        setup.how.may_have_lost_seal = folder->had_seal && !was_clean;
+        // If Kafka has left no trace but the missing seals, the other replicas know better.
+        setup.how.is_foreign = folder->is_foreign && !(folder->had_seal && setup.how.has_replicas);
         // A sole replica that syncs its records lets no file lag; see Replica::configure_log().
         setup.how.is_synced =
             folder->is_synced && (setup.how.has_replicas || !settings.syncs_records());

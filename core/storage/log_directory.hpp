@@ -56,7 +56,7 @@ struct FoundPartition {
     Offset clean_end{0};
     std::size_t directory = 0;  // the position of its log directory in log.dirs
     bool is_foreign = false;    // its log was written by a program that leaves no seal
-    bool had_seal = false;      // Glasslog has used its directory before
+    bool had_seal = false;      // see SmallFiles::had_seals()
     bool is_synced = false;     // the start has synced all its files, as it does after a crash
 };
 
@@ -74,7 +74,7 @@ struct OpenedDirectory {
     // Apache Kafka or an older Glasslog has written the logs, or nobody has. A missing seal is then
     // no damage.
     bool is_foreign = true;
-    bool had_seals = false;  // see SmallFiles::had_seals()
+    bool had_seals = false;
     // The disks of these directories have failed, so nobody knows which partitions they have. The
     // key is the position in log.dirs. Only LogDirectories sets it.
     std::map<std::size_t, IoError> failures;

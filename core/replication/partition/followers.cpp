@@ -58,11 +58,13 @@ void Stepper::note_progress(const Fetch& event) {
     follower->broker_epoch = event.reader.broker_epoch;
     follower->is_eligible = event.reader.is_eligible;
     follower->log_start = event.log_start;
-    follower->log_end = event.offset;
-    if (event.last_fetched_epoch.value() < 0 && follower->copies_since != event.expiry.count) {
+    if (event.last_fetched_epoch.value() < 0) {
         follower->copies_since = event.expiry.count;
-        effects_.has_begun_copy = true;
+        effects_.has_begun_copy = follower->log_end != event.offset;
     }
+    // The copy is over. A follower that is then set back to a backup needs a new one.
+    if (event.offset >= event.expiry.end) follower->copies_since.reset();
+    follower->log_end = event.offset;
     // Under load a follower never has all records. It keeps up if it has those of its last Fetch.
     if (event.offset >= state_.local_end) {
         follower->caught_up_at = now_;

@@ -81,10 +81,14 @@ Offset replicated_end(const State& state, const Rules& rules, Instant now) {
 }
 
 Offset lowest_fetching_end(const State& state, Instant now) {
+    // Under a throttle, the Fetches of a follower can be minutes apart.
+    constexpr Duration copy_pause_max = Duration::seconds(3'600);
     Offset lowest(INT64_MAX);
     for (const Follower& follower : state.followers) {
+        const Duration pause_max =
+            follower.copies_since ? copy_pause_max : state.config.replica_lag_max;
         const bool is_fetching = follower.is_eligible && follower.log_end != no_offset &&
-                                 now - follower.fetched_at <= state.config.replica_lag_max;
+                                 now - follower.fetched_at <= pause_max;
         if (is_fetching) lowest = std::min(lowest, follower.log_end);
     }
     return lowest;

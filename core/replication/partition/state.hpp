@@ -75,7 +75,7 @@ struct Follower {
     Offset end_then = no_offset;          // the leader's local_end at fetched_at
     bool is_offline = false;              // in the metadata, its log directory has failed
     bool was_electable = false;           // in this epoch, as a member of the ISR or the ELR
-    // Set if it has copied this log from an empty one: log::Expiry::count when it began.
+    // Set while it copies this log from an empty one: log::Expiry::count when it began.
     std::optional<std::uint64_t> copies_since = {};
 
     friend bool operator==(const Follower&, const Follower&) = default;

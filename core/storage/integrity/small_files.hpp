@@ -39,7 +39,8 @@ public:
     // True if a log without a seal is not damaged.
     bool is_foreign() const { return is_foreign_ || is_adopting_; }
 
-    // True if Glasslog has sealed the logs before, whether or not Kafka has used them since.
+    // True if Glasslog has sealed the logs before, and neither the marker of a clean shutdown nor a
+    // checkpoint shows that Kafka has used them since.
     bool had_seals() const { return had_seals_; }
 
     // Damage that has happened since the last write is reported before it is overwritten.

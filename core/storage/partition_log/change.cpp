@@ -189,8 +189,6 @@ void PartitionLog::State::truncate_to(Offset end, runtime::IoDone<void> done) {
         return;
     }
     if (end >= log_end_) return remove_epochs_from(end, std::move(done));
-    former_copy_.reset();
-    if (end == Offset(0)) former_copy_ = {log_start_, log_end_, epochs_.epoch_at(log_end_ - 1)};
     // A tiered log has no producer state for `end`, and must get its history from the store again.
     if (end < segments_.front().base)
         return restart_at(std::min(end, log_start_), {}, std::move(done));

@@ -97,26 +97,13 @@ void PartitionLog::State::adopt_damage(const RecoveredLog& recovered) {
         if (finding.is_rebuilt && !is_stopped)
             report_repair(runtime_.trace, finding.path, "it was rebuilt");
     }
-    for (const auto& [path, bytes] : recovered.set_aside) {
+    for (const auto& [path, bytes] : recovered.set_aside)
         report_set_aside(runtime_.trace, path, bytes);
-        if (former_copy_ && log_start_ == log_end_) former_copy_->paths.push_back(path);
-    }
     for (const Damage& damage : recovered.damages)
         note_damage(damage);
     select_damage(Offset(0));
     repaired_path_.clear();
     has_asides_ = recovered.has_asides || !recovered.set_aside.empty();
-}
-
-// An offset and an epoch identify all records up to them. So if the log has reached its former end
-// in the same epoch, it has copied them again, as after a missed tombstone. The old files would
-// only double its size, and keep deleted values. A file that cannot be removed expires later.
-void PartitionLog::State::remove_former_copy() {
-    if (!former_copy_ || log_end_ < former_copy_->end) return;
-    const FormerCopy former = *std::exchange(former_copy_, std::nullopt);
-    if (log_start_ > former.start || epochs_.epoch_at(former.end - 1) != former.last_epoch) return;
-    for (const std::string& path : former.paths)
-        runtime_.disk.remove(path, [](const Expected<void, IoError>&) {});
 }
 
 void PartitionLog::State::repair(BatchSource source, runtime::IoDone<void> done) {

@@ -275,7 +275,6 @@ void PartitionLog::State::roll_and_write(const AppendRequest& request, runtime::
     }
     unwritten_.push_back(log_end_);
     record(request);
-    remove_former_copy();
     seal_before_writing();
     if (is_forced(runtime_, runtime::RarePath::evicted_tail)) tail_.drop_below(log_end_);
     Payload content(request.header);
@@ -371,10 +370,11 @@ void PartitionLog::State::record(const AppendRequest& request) {
         CHECK(facts.base_offset >= log_end_);
         active_->add(facts, segment.size_bytes);
         if (!segment.first_timestamp) segment.first_timestamp = facts.max_timestamp;
-        segment.is_compacted |= facts.base_offset > segment.end;
-        if (facts.base_offset > segment.end) cleaner_.assume_expired_below(facts.base_offset);
-        if (lacks_records(request, total, facts))
-            cleaner_.assume_expired_below(facts.last_offset + 1);
+        const bool is_thinned = lacks_records(request, total, facts);
+        if (is_thinned || facts.base_offset > segment.end) {
+            segment.is_compacted = true;
+            cleaner_.assume_expired_below(is_thinned ? facts.last_offset + 1 : facts.base_offset);
+        }
         segment.size_bytes += facts.size_bytes;
         segment.end = facts.last_offset + 1;
         log_end_ = segment.end;

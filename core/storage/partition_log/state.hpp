@@ -159,15 +159,6 @@ private:
     void adopt_damage(const RecoveredLog& recovered);
     void recover_repaired(Job change, const Damage&, std::optional<Damage>, runtime::IoDone<void>);
     void remove_expired_asides();
-    void remove_former_copy();
-
-    // All records of the log, which a truncation has set aside.
-    struct FormerCopy {
-        Offset start;
-        Offset end;
-        std::optional<LeaderEpoch> last_epoch;
-        std::vector<std::string> paths = {};
-    };
 
     runtime::Runtime runtime_;
     std::string directory_;
@@ -230,7 +221,6 @@ private:
     std::string repaired_path_;   // recovery need not report this file again
     Offset committed_end_{0};
     bool has_asides_ = false;
-    std::optional<FormerCopy> former_copy_;
     UniqueFunction<void()> on_damage_;
     std::unique_ptr<Repairer> repairer_;  // during a repair
     runtime::Gate gate_;

@@ -592,8 +592,9 @@ Step RecoveryJob::next_segment() {
     segment_ = Segment{.base = found.base, .end = found.base, .size_bytes = found.log_bytes};
     segment_.largest = {WallTime(), found.base};
     const SegmentClaim* const claim = claim_of(current_);
-    segment_.is_compacted =
-        claim != nullptr ? claim->is_compacted : !has_seal_ && found.base < plan_.open.clean_end;
+    const Offset gaps_below = has_seal_ ? file_.seal.gaps_below : plan_.open.clean_end;
+    segment_.is_compacted = claim != nullptr ? claim->is_compacted
+                                             : found.base < gaps_below && gaps_below != any_segment;
     is_at_cut_ = false;
     after_gap_.reset();
     after_rise_.reset();

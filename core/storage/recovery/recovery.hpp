@@ -84,8 +84,6 @@ struct OpenLog {
     bool has_replicas = false;
     // No log of this data directory has a seal, so a missing one is no damage.
     bool is_foreign = true;
-    // The log had a seal, and no clean stop shows whether Kafka or damage has removed all seals.
-    bool may_have_lost_seal = false;
     // Set if the whole folder may be lost. It is then made again, and the log is incomplete until
     // it has the records below this offset.
     std::optional<Offset> former_end = {};

@@ -293,9 +293,7 @@ bool RecoveryJob::has_lost_seal() const {
 void RecoveryJob::expect_first_records() {
     if (has_seal_ || found_.empty() || !is_opening() || saved_.first_base == withdrawn_base) return;
     const bool is_exact = plan_.open.is_start_exact && !plan_.open.is_tiered;
-    const bool is_in_doubt =
-        has_lost_seal() || (plan_.open.may_have_lost_seal && plan_.checks_integrity);
-    if (!is_exact && !(is_in_doubt && plan_.open.has_replicas)) return;
+    if (!is_exact && !(has_lost_seal() && plan_.open.has_replicas)) return;
     // What an outdated seal calls deleted stays so.
     const Offset start = std::max({plan_.open.log_start, saved_.log_start, saved_.first_base});
     const Offset first = found_.front().base;

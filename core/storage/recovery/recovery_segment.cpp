@@ -510,6 +510,9 @@ Step RecoveryJob::recover_last_segment(SegmentFile suspect, const std::string& w
 // Begins again with the first segment, and recovers those from `base` on.
 Step RecoveryJob::recover_from(Offset base) {
     result_->damages.clear();
+    // If the recovery is repeated, it must still know where a clean shutdown has left the log.
+    if (plan_.open.shutdown == Shutdown::clean)
+        plan_.written_end = std::max(plan_.written_end, plan_.open.recovery_point);
     plan_.open.shutdown = Shutdown::unclean;
     plan_.open.recovery_point = base;
     result_->segments.clear();

@@ -1,4 +1,5 @@
 """Replicas whose compaction has left different records, and what `glasslog verify` says of them."""
+import itertools
 import json
 
 import pytest
@@ -78,10 +79,11 @@ def test_only_the_replica_whose_last_values_differ_is_blamed(cluster):
             nodes.wait_until_in_sync(topic)
 
     assert {topic: blamed(nodes, topic) for topic in CASES} == {topic: case[1] for topic, case in CASES.items()}
-    for topic in ("expired", "no-value"):
+    # Under this policy, gaps in only one replica are holes.
+    for topic, expected in {"expired": [], "replaced": [(3, 1)]}.items():
         nodes.run("config", "set", "--topic", topic, "cleanup.policy=delete")
         eventually(lambda topic=topic: "delete" in nodes.run("topic", "describe", topic).stdout, "no new policy")
-        assert blamed(nodes, topic) == CASES[topic][1]
+        assert blamed(nodes, topic) == expected
 
 
 def test_a_batch_that_was_emptied_in_other_passes_is_no_damage(cluster):
@@ -115,18 +117,18 @@ def test_a_batch_that_was_emptied_in_other_passes_is_no_damage(cluster):
     assert "copies the log again" not in nodes.node(1).log()
 
 
-def test_a_follower_that_has_missed_a_tombstone_copies_the_log_and_keeps_no_old_file(cluster):
+def test_a_follower_that_has_missed_a_tombstone_copies_the_log_and_sets_the_old_one_aside(cluster):
     nodes = cluster(3, {"log.cleaner.backoff.ms": 200})
     create(nodes, "table", "segment.ms=100", "min.cleanable.dirty.ratio=0.01", "delete.retention.ms=500")
     producer = Producer({"bootstrap.servers": nodes.bootstrap(), "log_level": 0})
 
-    def has_key(number):
+    def has_key(number, files="*.log"):
         try:
-            return any(b"gone" in path.read_bytes() for path in (nodes.node(number).data / "table-0").iterdir())
+            return any(b"gone" in path.read_bytes() for path in (nodes.node(number).data / "table-0").glob(files))
         except FileNotFoundError:
             return True
 
-    send(producer, "table", ("gone", "1"))
+    send(producer, "table", ("gone", "1"), ("other", "."))
     nodes.node(3).stop()
     send(producer, "table", ("gone", None))
     eventually(lambda: send(producer, "table", ("other", ".")) or not has_key(1), "the tombstone stays")
@@ -136,5 +138,42 @@ def test_a_follower_that_has_missed_a_tombstone_copies_the_log_and_keeps_no_old_
 
     nodes.wait_until_in_sync("table")
     eventually(lambda: not has_key(3), "the follower keeps the value")
+    assert has_key(3, "*.aside")
     assert "broker 3 may have missed tombstones" in nodes.node(1).log()
     assert blamed(nodes, "table") == []
+
+
+@pytest.mark.parametrize("ending", ["stop", "kill"])
+def test_a_restarted_leader_remembers_that_it_has_copied_thinned_batches(cluster, ending):
+    nodes = cluster(["broker", "broker", "broker", "controller"], {"log.cleaner.backoff.ms": 200})
+    create(nodes, "table", "segment.ms=100", "min.cleanable.dirty.ratio=0.01", "delete.retention.ms=500",
+           "min.insync.replicas=1")
+    producer = Producer({"bootstrap.servers": nodes.bootstrap(), "log_level": 0, "linger.ms": 1000})
+    producer.list_topics("table", 60)
+    numbers = itertools.count()
+
+    def send_batch(*records):
+        """One record of each batch stays, so compaction leaves no gap between batches."""
+        for key, value in (*records, (str(next(numbers)), ".")):
+            producer.produce("table", value, key, partition=0)
+        assert producer.flush(60) == 0
+
+    def has_key():
+        return "gone" in nodes.run("consume", "table", "--from-beginning", "--exit-at-end", "--print-key").stdout
+
+    send_batch(("gone", "1"))
+    for number in (2, 3):
+        nodes.node(number).stop()
+    send_batch(("gone", None))
+    eventually(lambda: send_batch() or not has_key(), "the tombstone stays")
+    nodes.node(2).configure({"log.cleaner.enable": "false"})
+    for end in (getattr(nodes.node(2), ending), nodes.node(1).stop):
+        nodes.node(2).start()
+        eventually(lambda: sorted(nodes.topic("table")[0][4]) == [1, 2], "broker 2 is not in sync")
+        end()
+        if nodes.node(1).is_running():
+            eventually(lambda: list(nodes.topic("table")[0][4]) == [1], "broker 2 stays in sync")
+
+    nodes.node(3).start()
+
+    eventually(lambda: "broker 3 may have missed tombstones" in nodes.node(2).log(), "broker 3 goes on")
