@@ -95,7 +95,6 @@ nav:
           - reference/compatibility.md
           - reference/stability.md
           - reference/limitations.md
-          - reference/fixes.md
       - Simulator:
           - reference/scenario-language.md
           - reference/scenario-clusters.md

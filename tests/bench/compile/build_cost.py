@@ -21,7 +21,7 @@ from pathlib import Path
 # What counts is CPU time, but that differs by a fifth between machines, even in units of a small compilation.
 # Clang keeps all that it parses, instantiates and generates. So its peak memory grows with its time, and
 # hardly depends on the machine.
-BUDGET_MEBIBYTES = 21_000  # This is about 0.4 D; see tests/results/first-minutes.tsv.
+BUDGET_MEBIBYTES = 21_000  # It keeps the demo near its time in tests/results/first-minutes.tsv.
 
 
 def measure(log, command):
