@@ -3,8 +3,11 @@
 #
 #   lint.sh format          formats C++, and sorts the imports of Python
 #   lint.sh check           clang-format, ruff and shellcheck
+#   lint.sh new [COMMIT]    clang-tidy on the C++ files that were added since then, and mypy on such Python, except tests
 #   lint.sh tidy COMMAND…   as the compiler launcher of the preset `lint`: clang-tidy on one object's sources
 set -euo pipefail
+
+readonly version_1=2d784bbc
 
 files() { git ls-files --cached --others --exclude-standard -- "$@"; }
 
@@ -37,9 +40,30 @@ tidy() {
     done
 }
 
+# added COMMIT PATHSPEC…
+added() {
+    git diff --name-only --find-renames --diff-filter=A "$1" -- "${@:2}"
+    git ls-files --others --exclude-standard -- "${@:2}"
+}
+
+# Each file is checked by itself, also a header, so that no finding comes from an older file that it includes.
+check_new() {
+    local status=0
+    if ! git cat-file -e "$1^{commit}" 2>/dev/null; then
+        echo "lint: this clone lacks the commit $1, so no file counts as new; git fetch --unshallow gets it" >&2
+        return
+    fi
+    added "$1" '*.cpp' '*.hpp' | xargs -r -n 1 -P "${JOBS:-1}" clang-tidy-19 --quiet -p build/editor --header-filter= 2>&1 |
+        { grep -v ' generated\.$' || true; } || status=1
+    added "$1" '*.py' ':!tests' | xargs -r "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/mypy" --strict \
+        --follow-imports=silent --cache-dir=build/mypy || status=1
+    return $status
+}
+
 case "${1:-}" in
     format) clang_format -i; ruff --select I --fix ;;
     check) check ;;
+    new) check_new "${2:-$version_1}" ;;
     tidy) tidy "${@:2}" ;;
-    *) echo "usage: tests/tidy/lint.sh format|check|tidy COMMAND…" >&2; exit 2 ;;
+    *) echo "usage: tests/tidy/lint.sh format|check|new [COMMIT]|tidy COMMAND…" >&2; exit 2 ;;
 esac
