@@ -21,32 +21,21 @@ The column *where* says how you can plant it:
 - *direct MODEL*: run `glasslog sim direct MODEL --mistake NAME`, or write `mistake NAME` in a
   script of that model.
 
-Many mistakes have an [exhibit](exhibits.md), a short run that shows the damage. The aliases are the
-names in files of older versions, which still work.
+Many mistakes have an [exhibit](exhibits.md), a short run that shows the damage.
 
 )";
-
-std::string aliases_cell(const sim::Mistake& mistake) {
-    std::string cell;
-    for (const std::string_view alias : mistake.aliases) {
-        if (!alias.empty()) cell += (cell.empty() ? "" : ", ") + markdown::code(alias);
-    }
-    return cell;
-}
 
 }  // namespace
 
 std::string mistakes_page() {
     std::string page = mistakes_introduction;
     for (const sim::MistakeGroup& group : sim::mistake_groups()) {
-        std::vector<std::vector<std::string>> rows{
-            {"name", "what goes wrong", "where", "source", "aliases"}};
+        std::vector<std::vector<std::string>> rows{{"name", "what goes wrong", "where", "source"}};
         for (const sim::Mistake& mistake : group.mistakes) {
             rows.push_back({markdown::code(mistake.name),
                             std::string(mistake.about),
                             sim::simulations_text(mistake.planted_in),
-                            std::string(mistake.source),
-                            aliases_cell(mistake)});
+                            std::string(mistake.source)});
         }
         page += fmt::format("## {}\n\n{}", group.title, markdown::table(rows));
     }

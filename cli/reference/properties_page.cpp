@@ -2,7 +2,6 @@
 
 #include "cli/reference/markdown.hpp"
 #include "cli/reference/pages.hpp"
-#include "core/base/text/parse.hpp"
 #include "sim/specification/catalogue.hpp"
 
 #include <fmt/format.h>
@@ -20,8 +19,7 @@ A property is something that must hold in a simulation. The column *where* says 
 - *scenario*: every run of a [scenario](scenario-language.md) checks it, if it applies.
   [Verdicts](verdicts.md) explains `always NAME`, `expect violation NAME` and `waive NAME`.
 - *raft*, *partitions*, *zookeeper*: `glasslog sim direct MODEL` checks all properties of its model.
-  `--watch NAME`, or `watch NAME` in a script, selects some. The aliases are the names in scripts of
-  older versions, which still work.
+  `--watch NAME`, or `watch NAME` in a script, selects some.
 
 A name in the column *part of* demands several properties at once: `always replication-sound`.
 
@@ -42,14 +40,10 @@ std::string simulations_cell(const sim::Property& property) {
 std::vector<std::string> property_row(const sim::Property& property) {
     std::string statement = property.statement;
     if (*property.source != '\0') statement += fmt::format(" ({})", property.source);
-    std::vector<std::string> aliases;
-    for (const std::string_view alias : split_list(property.aliases, ' '))
-        aliases.push_back(markdown::code(alias));
     return {markdown::code(property.name),
             std::move(statement),
             simulations_cell(property),
-            property.part_of == nullptr ? "" : markdown::code(property.part_of->name),
-            fmt::format("{}", fmt::join(aliases, ", "))};
+            property.part_of == nullptr ? "" : markdown::code(property.part_of->name)};
 }
 
 }  // namespace
@@ -57,8 +51,7 @@ std::vector<std::string> property_row(const sim::Property& property) {
 std::string properties_page() {
     std::string page = properties_introduction;
     for (const sim::PropertySubject* const subject : sim::property_subjects()) {
-        std::vector<std::vector<std::string>> rows{
-            {"name", "what must hold", "where", "part of", "aliases"}};
+        std::vector<std::vector<std::string>> rows{{"name", "what must hold", "where", "part of"}};
         for (const sim::Property* const property : subject->properties)
             rows.push_back(property_row(*property));
         page += fmt::format("## {}\n\n{}\n\n{}",

@@ -100,8 +100,7 @@ public:
         }
         const std::string_view first = words.front();
         const std::string_view rest = trim(trim(line).substr(first.size()));
-        // Scripts of older versions have `rule` for `mistake`.
-        if (first == "mistake" || first == "rule") return take_mistake(rest);
+        if (first == "mistake") return take_mistake(rest);
         if (first == "watch") return take_watched(rest);
         if (first == "expect") return take_expected(rest);
         if (std::ranges::count(M::header(), first, &Field::name) > 0) return take_header(words);

@@ -36,11 +36,9 @@ std::vector<const Mistake*> mistakes_of(Simulation simulation) {
 }
 
 const Mistake* mistake_named(std::string_view name) {
-    if (name.empty()) return nullptr;  // It would match an unused alias.
     for (const MistakeGroup& group : mistake_groups()) {
         for (const Mistake& mistake : group.mistakes) {
-            if (mistake.name == name || std::ranges::count(mistake.aliases, name) > 0)
-                return &mistake;
+            if (mistake.name == name) return &mistake;
         }
     }
     return nullptr;

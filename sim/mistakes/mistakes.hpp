@@ -8,7 +8,6 @@
 #include "sim/mistakes/planted_rules.hpp"
 #include "sim/specification/property.hpp"
 
-#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,7 +23,6 @@ struct Mistake {
     std::string_view about;        // one sentence of Markdown: what the code then does wrong
     std::string_view source = {};  // the report of the bug, or the proposal that corrected it
     Simulations planted_in = in_scenarios;
-    std::array<std::string_view, 2> aliases = {};  // accepted in files of older versions
     void (*plant)(PlantedRules&) = nullptr;
 
     bool fits(Simulation simulation) const { return (planted_in & only(simulation)) != 0; }
@@ -42,7 +40,7 @@ std::span<const MistakeGroup> mistake_groups();
 // Returns the mistakes that can be planted in the simulation, in the order of the catalogue.
 std::vector<const Mistake*> mistakes_of(Simulation simulation);
 
-// Returns the mistake with this name or alias, or nullptr.
+// Returns the mistake with this name, or nullptr.
 const Mistake* mistake_named(std::string_view name);
 
 // Finds a mistake that a user wants to plant in the simulation. Fails if the name is unknown, or if

@@ -1,7 +1,5 @@
 #include "sim/specification/catalogue.hpp"
 
-#include "core/base/text/parse.hpp"
-
 #include <algorithm>
 
 namespace glasslog::sim {
@@ -113,9 +111,6 @@ std::vector<std::string> property_names(Simulation simulation) {
 const Property* find_property(std::string_view text, Simulation simulation) {
     for (const Property* const one : properties_of(simulation)) {
         if (spells(text, one->name)) return one;
-        for (const std::string_view alias : split_list(one->aliases, ' ')) {
-            if (spells(text, alias)) return one;
-        }
     }
     return nullptr;
 }

@@ -30,7 +30,7 @@ std::span<const PropertySubject* const> property_subjects();
 std::vector<const Property*> properties_of(Simulation simulation);
 std::vector<std::string> property_names(Simulation simulation);
 
-// Finds a property of this simulation by its name or an alias. Upper and lower case are equal, and
+// Finds a property of this simulation by its name. Upper and lower case are equal, and
 // so are '_' and '-'. Returns nullptr for an unknown one.
 const Property* find_property(std::string_view text, Simulation simulation);
 

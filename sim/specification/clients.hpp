@@ -10,7 +10,6 @@ namespace property {
 
 inline constexpr Property acked_records_kept{
     .name = "acked-records-kept",
-    .aliases = "K1 acked_record_not_lost",
     .checked_in = in_scenarios | in_partitions,
     .needs = Need::producers,
     .statement =

@@ -54,8 +54,8 @@ enum class Need : std::uint8_t {
 
 // Each property is a constant in the namespace `property`, and its address identifies it.
 struct Property {
-    std::string_view name;     // in scenarios, scripts and reports: "acked-records-kept"
-    const char* aliases = "";  // that older scripts and flags use, separated by spaces: "K1"
+    std::string_view name;  // in scenarios, scripts and reports: "acked-records-kept"
+
     Simulations checked_in = in_scenarios;
 
     // A name such as replication-sound that demands this property together with others.

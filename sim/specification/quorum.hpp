@@ -17,7 +17,6 @@ inline constexpr Property quorum_sound{
 
 inline constexpr Property election_safety{
     .name = "election-safety",
-    .aliases = "R1",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement = "Each epoch has at most one leader.",
@@ -26,7 +25,6 @@ inline constexpr Property election_safety{
 
 inline constexpr Property never_two_leaders_in_same_epoch{
     .name = "never-two-leaders-in-same-epoch",
-    .aliases = "M1",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement = "All voters and observers that name a leader for an epoch name the same one.",
@@ -35,7 +33,6 @@ inline constexpr Property never_two_leaders_in_same_epoch{
 
 inline constexpr Property vote_once{
     .name = "vote-once",
-    .aliases = "R6",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement =
@@ -46,7 +43,6 @@ inline constexpr Property vote_once{
 
 inline constexpr Property vote_durable{
     .name = "vote-durable",
-    .aliases = "R15",
     .checked_in = in_raft,
     .statement = "A vote is durable before it is sent.",
     .violated = tr_later("a vote was sent before it was on the disk"),
@@ -54,7 +50,6 @@ inline constexpr Property vote_durable{
 
 inline constexpr Property leader_append_only{
     .name = "leader-append-only",
-    .aliases = "R2",
     .checked_in = in_raft,
     .statement = "A leader never truncates its own log.",
     .violated = tr_later("a leader has truncated its own log"),
@@ -62,7 +57,6 @@ inline constexpr Property leader_append_only{
 
 inline constexpr Property log_matching{
     .name = "log-matching",
-    .aliases = "R3",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement =
@@ -73,7 +67,6 @@ inline constexpr Property log_matching{
 
 inline constexpr Property epoch_offset_unique{
     .name = "epoch-offset-unique",
-    .aliases = "M2 K13",
     .checked_in = in_raft | in_partitions,
     .statement = "An epoch and an offset identify one batch, even if its leader crashes.",
     .violated = tr_later("two batches have the same epoch and offset"),
@@ -81,7 +74,6 @@ inline constexpr Property epoch_offset_unique{
 
 inline constexpr Property leader_completeness{
     .name = "leader-completeness",
-    .aliases = "R4",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement =
@@ -92,7 +84,6 @@ inline constexpr Property leader_completeness{
 
 inline constexpr Property state_machine_safety{
     .name = "state-machine-safety",
-    .aliases = "R5",
     .checked_in = in_raft,
     .statement = "At each offset, all leaders commit the same batch, and all nodes apply it.",
     .violated = tr_later("nodes have applied different records"),
@@ -100,7 +91,6 @@ inline constexpr Property state_machine_safety{
 
 inline constexpr Property commit_monotonic{
     .name = "commit-monotonic",
-    .aliases = "R7",
     .checked_in = in_raft,
     .statement =
         "The high watermark of a running node never decreases, and a new leader reaches that of "
@@ -109,7 +99,6 @@ inline constexpr Property commit_monotonic{
 
 inline constexpr Property quorum_backed{
     .name = "quorum-backed",
-    .aliases = "R8",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement = "When a leader commits records, they are durable on a majority of its voters.",
@@ -118,14 +107,12 @@ inline constexpr Property quorum_backed{
 
 inline constexpr Property lone_voter_durable{
     .name = "lone-voter-durable",
-    .aliases = "R18",
     .checked_in = in_raft,
     .statement = "The only voter of a quorum sends no record before it is durable.",
     .violated = tr_later("the only voter has sent a record that is not on its disk")};
 
 inline constexpr Property no_committed_truncation{
     .name = "no-committed-truncation",
-    .aliases = "R9",
     .checked_in = in_raft,
     .statement = "No node truncates a record that was committed in its epoch or earlier.",
     .violated = tr_later("a committed record was truncated"),
@@ -133,7 +120,6 @@ inline constexpr Property no_committed_truncation{
 
 inline constexpr Property ready_at_epoch_start{
     .name = "ready-at-epoch-start",
-    .aliases = "M7",
     .checked_in = in_raft,
     .statement = "A leader serves reads only after it has committed the first record of its epoch.",
     .violated = tr_later("a new leader has served too early"),
@@ -141,7 +127,6 @@ inline constexpr Property ready_at_epoch_start{
 
 inline constexpr Property linearizable_read{
     .name = "linearizable-read",
-    .aliases = "R11",
     .checked_in = in_raft,
     .statement = "A read includes all records that were committed before it began.",
     .violated = tr_later("a read has returned outdated data"),
@@ -149,7 +134,6 @@ inline constexpr Property linearizable_read{
 
 inline constexpr Property only_committed_visible{
     .name = "only-committed-visible",
-    .aliases = "M6",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .needs = Need::controllers,
@@ -158,7 +142,6 @@ inline constexpr Property only_committed_visible{
 
 inline constexpr Property replica_determinism{
     .name = "replica-determinism",
-    .aliases = "R13",
     .checked_in = in_raft,
     .statement =
         "Nodes that have applied the log up to the same offset have the same state, from records "
@@ -167,7 +150,6 @@ inline constexpr Property replica_determinism{
 
 inline constexpr Property snapshot_prefix{
     .name = "snapshot-prefix",
-    .aliases = "R12",
     .checked_in = in_raft,
     .statement =
         "A snapshot has the state after the committed records below its end. Installing it "
@@ -177,7 +159,6 @@ inline constexpr Property snapshot_prefix{
 
 inline constexpr Property snapshot_at_log_start{
     .name = "snapshot-at-log-start",
-    .aliases = "M3",
     .checked_in = in_raft,
     .statement = "A log starts at 0, or at the end of a snapshot.",
     .violated = tr_later("records are missing between a snapshot and the log"),
@@ -185,7 +166,6 @@ inline constexpr Property snapshot_at_log_start{
 
 inline constexpr Property config_overlap{
     .name = "config-overlap",
-    .aliases = "R10",
     .checked_in = in_raft,
     .statement =
         "The majorities of any two voter sets that could act now have a voter in common. At most "
@@ -195,7 +175,6 @@ inline constexpr Property config_overlap{
 
 inline constexpr Property voter_caught_up{
     .name = "voter-caught-up",
-    .aliases = "R16",
     .checked_in = in_raft,
     .statement =
         "A leader adds a voter only after it has durably fetched the first record of the epoch.",
@@ -204,7 +183,6 @@ inline constexpr Property voter_caught_up{
 
 inline constexpr Property removed_leader_resigns{
     .name = "removed-leader-resigns",
-    .aliases = "R17",
     .checked_in = in_raft,
     .statement = "A leader that removes itself resigns as soon as its removal is committed.",
     .violated = tr_later("a removed voter is still the leader"),
@@ -212,14 +190,12 @@ inline constexpr Property removed_leader_resigns{
 
 inline constexpr Property local_sanity{
     .name = "local-sanity",
-    .aliases = "R14",
     .checked_in = in_raft,
     .statement = "Every step of a node keeps the invariants of its machine.",
     .violated = tr_later("the state of a voter is invalid")};
 
 inline constexpr Property eventual_leader{
     .name = "eventual-leader",
-    .aliases = "R-L1",
     .checked_in = in_scenarios | in_raft,
     .part_of = &quorum_sound,
     .statement = "After the faults, there is one leader, and all nodes follow it.",
@@ -227,7 +203,6 @@ inline constexpr Property eventual_leader{
 
 inline constexpr Property no_disruption{
     .name = "no-disruption",
-    .aliases = "R-L2",
     .checked_in = in_raft,
     .statement =
         "A returning node that cannot win an election does not depose a leader that has a "
@@ -237,7 +212,6 @@ inline constexpr Property no_disruption{
 
 inline constexpr Property progress{
     .name = "progress",
-    .aliases = "R-L3",
     .checked_in = in_raft,
     .statement =
         "Without faults, a proposed record is committed on all nodes. A leader without a majority "
@@ -246,7 +220,6 @@ inline constexpr Property progress{
 
 inline constexpr Property reconfig_not_stuck{
     .name = "reconfig-not-stuck",
-    .aliases = "R-L4",
     .checked_in = in_raft,
     .statement =
         "Without faults, a change of the voters is soon committed on all nodes, or removed from "
@@ -275,7 +248,6 @@ inline constexpr Property broker_epochs{
 
 inline constexpr Property controller_exclusion{
     .name = "controller-exclusion",
-    .aliases = "M13",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &quorum_sound,
     .statement =

@@ -22,7 +22,6 @@ inline constexpr Property one_leader_per_epoch{
 
 inline constexpr Property committed_records_same{
     .name = "committed-records-same",
-    .aliases = "K5 committed_records",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &replication_sound,
     .statement =
@@ -46,7 +45,6 @@ inline constexpr Property consumed_is_committed{
 
 inline constexpr Property leader_candidate_complete{
     .name = "leader-candidate-complete",
-    .aliases = "K3",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &replication_sound,
     .needs = Need::several_brokers,
@@ -83,7 +81,6 @@ inline constexpr Property high_watermark_sound{
 
 inline constexpr Property replication_quorum_superset{
     .name = "replication-quorum-superset",
-    .aliases = "K4",
     .checked_in = in_partitions,
     .statement =
         "A current leader waits for every member of the ISR that the controller has committed.",
@@ -92,7 +89,6 @@ inline constexpr Property replication_quorum_superset{
 
 inline constexpr Property prefix_after_reconcile{
     .name = "prefix-after-reconcile",
-    .aliases = "K6",
     .checked_in = in_partitions,
     .statement =
         "A follower that has appended a response has a prefix of its leader's log. Neither side "
@@ -102,7 +98,6 @@ inline constexpr Property prefix_after_reconcile{
 
 inline constexpr Property end_offset_monotonic{
     .name = "end-offset-monotonic",
-    .aliases = "K7",
     .checked_in = in_partitions,
     .statement =
         "The end offset that a client receives never decreases, even if the leader changes.",
@@ -111,7 +106,6 @@ inline constexpr Property end_offset_monotonic{
 
 inline constexpr Property consumed_stable{
     .name = "consumed-stable",
-    .aliases = "K8",
     .checked_in = in_partitions,
     .statement =
         "A record that a consumer has read is committed, and every later read and leader has it "
@@ -120,7 +114,6 @@ inline constexpr Property consumed_stable{
 
 inline constexpr Property unclean_exclusion{
     .name = "unclean-exclusion",
-    .aliases = "K10",
     .checked_in = in_partitions,
     .statement =
         "A replica that has lost records cannot be elected until a leader adds it to the ISR "
@@ -130,7 +123,6 @@ inline constexpr Property unclean_exclusion{
 
 inline constexpr Property min_isr_respected{
     .name = "min-isr-respected",
-    .aliases = "K11",
     .checked_in = in_partitions,
     .statement =
         "While the ISR is smaller than `min.insync.replicas`, nothing is committed or "
@@ -140,7 +132,6 @@ inline constexpr Property min_isr_respected{
 
 inline constexpr Property stale_leader_fenced{
     .name = "stale-leader-fenced",
-    .aliases = "K14",
     .checked_in = in_partitions,
     .statement =
         "A leader that has missed its successor acknowledges only batches that the successor has.",
@@ -149,21 +140,18 @@ inline constexpr Property stale_leader_fenced{
 
 inline constexpr Property partition_sanity{
     .name = "partition-sanity",
-    .aliases = "K15",
     .checked_in = in_partitions,
     .statement = "Every step of a replica keeps the invariants of its machine.",
     .violated = tr_later("the state of a replica is invalid")};
 
 inline constexpr Property controller_sanity{
     .name = "controller-sanity",
-    .aliases = "K16",
     .checked_in = in_partitions,
     .statement = "Every decision of the controller keeps the invariants of its machine.",
     .violated = tr_later("the state of the controller is invalid")};
 
 inline constexpr Property isr_heals{
     .name = "isr-heals",
-    .aliases = "K-L1",
     .checked_in = in_partitions,
     .statement =
         "After the faults, a partition has a leader, all replicas are in sync, and a new batch is "

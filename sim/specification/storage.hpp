@@ -54,7 +54,6 @@ inline constexpr Property indexes_agree{
 
 inline constexpr Property producer_state_kept{
     .name = "producer-state-kept",
-    .aliases = "I5 producer_state_is_a_fold",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &storage_sound,
     .statement =
@@ -152,7 +151,6 @@ inline constexpr Property idempotence_sound{
 
 inline constexpr Property no_duplicate_in_log{
     .name = "no-duplicate-in-log",
-    .aliases = "I1",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &idempotence_sound,
     .statement = "A record that an application has sent once is in the log once.",
@@ -161,7 +159,6 @@ inline constexpr Property no_duplicate_in_log{
 
 inline constexpr Property sequence_contiguous{
     .name = "sequence-contiguous",
-    .aliases = "I2",
     .checked_in = in_scenarios | in_partitions,
     .part_of = &idempotence_sound,
     .statement = "In each epoch of a producer, the sequence numbers in the log have no gap.",

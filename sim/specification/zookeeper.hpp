@@ -20,7 +20,6 @@ inline constexpr Property ensemble_sound{
 constexpr Property of_ensemble(const Property& raft, std::string_view name) {
     Property own = raft;
     own.name = name;
-    own.aliases = "";
     own.checked_in = in_scenarios;
     own.part_of = &ensemble_sound;
     own.original = &raft;
@@ -43,7 +42,6 @@ inline constexpr Property ensemble_eventual_leader =
 
 inline constexpr Property history_contiguous{
     .name = "history-contiguous",
-    .aliases = "Z2",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -58,7 +56,6 @@ inline constexpr Property trees_equal{.name = "trees-equal",
 
 inline constexpr Property replies_match_model{
     .name = "replies-match-model",
-    .aliases = "Z8",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -68,7 +65,6 @@ inline constexpr Property replies_match_model{
 
 inline constexpr Property ephemeral_iff_session{
     .name = "ephemeral-iff-session",
-    .aliases = "Z4",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -79,7 +75,6 @@ inline constexpr Property ephemeral_iff_session{
 
 inline constexpr Property session_monotonic{
     .name = "session-monotonic",
-    .aliases = "Z5",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -89,7 +84,6 @@ inline constexpr Property session_monotonic{
 
 inline constexpr Property watch_before_value{
     .name = "watch-before-value",
-    .aliases = "Z6",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -99,7 +93,6 @@ inline constexpr Property watch_before_value{
 
 inline constexpr Property no_early_expiry{
     .name = "no-early-expiry",
-    .aliases = "Z9",
     .checked_in = in_zookeeper,
     .statement =
         "A session ends only after a whole timeout without a sign of life, counted from the "
@@ -116,7 +109,6 @@ inline constexpr Property sessions_kept{
 
 inline constexpr Property ensemble_serves{
     .name = "ensemble-serves",
-    .aliases = "Z-L1",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &ensemble_sound,
     .statement =
@@ -127,7 +119,6 @@ inline constexpr Property ensemble_serves{
 
 inline constexpr Property lock_exclusion{
     .name = "lock-exclusion",
-    .aliases = "Z7",
     .checked_in = in_scenarios | in_zookeeper,
     .needs = Need::locks,
     .statement =
@@ -181,7 +172,6 @@ namespace property {
 
 inline constexpr Property controller_fencing{
     .name = "controller-fencing",
-    .aliases = "M9",
     .checked_in = in_scenarios | in_zookeeper,
     .part_of = &quorum_sound,
     .needs = Need::zookeeper_mode,

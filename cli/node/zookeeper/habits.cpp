@@ -45,8 +45,6 @@ constexpr Habit habits[] = {
      "--zookeeper|--coordination",
      "add this line to the scenario: change cluster coordination zookeeper"},
     {"sim direct -*", "direct", "name the model first: glasslog sim direct raft [OPTIONS]"},
-    {"sim partitions", "partitions", "this command is: glasslog sim direct partitions"},
-    {"sim zookeeper", "zookeeper", "this command is: glasslog sim direct zookeeper"},
 };
 
 }  // namespace

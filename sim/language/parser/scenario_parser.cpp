@@ -109,12 +109,11 @@ Read<CoursePosition> take_course(TokenReader& line) {
     return CoursePosition{static_cast<std::int32_t>(session), static_cast<std::int32_t>(position)};
 }
 
-// Returns the name of the mistake, also if the line has one of its aliases.
 Expected<std::string, InputError> take_mistake(TokenReader& line) {
     const TextPlace place = line.place();
     const std::string word = TRY(line.take_word(phrase("the name of a mistake")));
     const auto mistake = find_mistake(word, Simulation::scenario, "");
-    if (mistake) return std::string((*mistake)->name);
+    if (mistake) return word;
     const InputError& error = mistake.error();
     return Unexpected{line.error_at(place, wording_of(error))};
 }

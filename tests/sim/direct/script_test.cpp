@@ -54,14 +54,14 @@ TEST(ScriptTest, RejectsInvalidLines) {
                                    "nodes 6 6 6",
                                    "nodes 3",
                                    "seed 1 2",
-                                   "rule commit=never",
+                                   "mistake commit-never",
                                    "mistake zombie-fetcher",
                                    "expect R99",
                                    "deliver 1>2 love",
                                    "tick"});
     expect_rejected<partitions::Model>({"brokers 30",
                                         "brokers 2",
-                                        "rule commit=never",
+                                        "mistake commit-never",
                                         "expect K99",
                                         "fetch 1 2 3 4",
                                         "fetch one"});
@@ -88,9 +88,10 @@ TEST(ScriptTest, GivesAnExampleOfValidOperands) {
     EXPECT_NE(command.error().text().find("get 1 /a 1"), std::string::npos);
 }
 
-TEST(ScriptTest, ReadsTheWordsOfOlderVersions) {
+TEST(ScriptTest, PrintsTheWholeHeaderOfAShortScript) {
     const auto script = parse_script<kraft::Model>(
-        "nodes 3 1 0\nchunks 70\njoins yes\nrule commit=any_epoch\nexpect R4\nsettle 1000\n",
+        "nodes 3 1 0\nchunks 70\njoins yes\nmistake raft-figure-8\nexpect leader-completeness\n"
+        "settle 1000\n",
         "x");
 
     ASSERT_TRUE(script) << script.error().text();

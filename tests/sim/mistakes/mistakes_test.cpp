@@ -14,23 +14,13 @@ void expect_complete(const Mistake& mistake) {
     EXPECT_TRUE(mistake.about.ends_with('.'));
     EXPECT_NE(mistake.plant, nullptr);
     EXPECT_EQ(mistake_named(mistake.name), &mistake);
-    for (const std::string_view alias : mistake.aliases)
-        EXPECT_EQ(mistake_named(alias), alias.empty() ? nullptr : &mistake);
 }
 
-TEST(MistakesTest, EachHasASentenceAndNamesOfItsOwn) {
+TEST(MistakesTest, EachHasASentenceAndANameOfItsOwn) {
     for (const MistakeGroup& group : mistake_groups()) {
         for (const Mistake& mistake : group.mistakes)
             expect_complete(mistake);
     }
-}
-
-TEST(MistakesTest, AScenarioWithAnAliasGetsTheName) {
-    const auto scenario =
-        parse_scenario("mistake truncate-to-high-watermark\ncluster brokers b1\n", "x");
-
-    ASSERT_TRUE(scenario) << scenario.error().text();
-    EXPECT_EQ(scenario->mistake, "hw-truncation-loss");
 }
 
 TEST(MistakesTest, SuggestsASimilarName) {

@@ -30,14 +30,12 @@ TEST(PropertyCatalogueTest, EachPropertyHasItsOwnNameAndItsSentences) {
     }
 }
 
-TEST(PropertyCatalogueTest, FindsTheNamesOfOlderScripts) {
-    EXPECT_EQ(find_property("r4", Simulation::raft), &property::leader_completeness);
-    EXPECT_EQ(find_property("leader_completeness", Simulation::raft),
+TEST(PropertyCatalogueTest, FindsANameInAnySpellingButOnlyInItsSimulation) {
+    EXPECT_EQ(find_property("Leader_Completeness", Simulation::raft),
               &property::leader_completeness);
-    EXPECT_EQ(find_property("K1", Simulation::partitions), &property::acked_records_kept);
-    EXPECT_EQ(find_property("acked_record_not_lost", Simulation::partitions),
+    EXPECT_EQ(find_property("acked-records-kept", Simulation::partitions),
               &property::acked_records_kept);
-    EXPECT_EQ(find_property("K1", Simulation::raft), nullptr);
+    EXPECT_EQ(find_property("acked-records-kept", Simulation::raft), nullptr);
     EXPECT_EQ(find_property("", Simulation::raft), nullptr);
 }
 
