@@ -107,7 +107,7 @@ private:
     std::set<std::string> unreadable_topics_;
     std::map<NodeId, BrokerEpoch> shutting_down_;
     BrokerEpochs trusted_epochs_;  // as in the znode /brokers
-    std::set<NodeId> emptied_;     // those of doubted_ that have registered with a new directory
+    std::set<NodeId> emptied_;     // those of doubted_ that have just returned with a new directory
     std::set<NodeId> doubted_;     // live brokers that may have lost records before they registered
     bool has_producer_ids_ = false;
 

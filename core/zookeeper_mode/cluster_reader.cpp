@@ -24,6 +24,8 @@ bool take_state(const Reply& znode, metadata::PartitionState& partition) {
     partition.leader_epoch = state->leader_epoch;
     partition.leader_recovery_state = state->leader_recovery_state;
     partition.partition_epoch = znode.stat.version;
+    for (const NodeId id : state->emptied)
+        mark_emptied(partition, id);
     return true;
 }
 

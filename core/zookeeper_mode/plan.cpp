@@ -34,6 +34,18 @@ bool has_same_assignment(const PartitionState& one, const PartitionState& other)
            one.removing_replicas == other.removing_replicas;
 }
 
+bool has_only_emptied(const PartitionState& state) {
+    return std::ranges::count(state.directories, emptied_directory) == std::ssize(state.replicas);
+}
+
+// Under a leader, a member of the ISR has all committed records.
+void unmark_in_sync(PartitionState& state) {
+    for (std::size_t at = 0; at < state.directories.size() && state.leader != no_node; ++at) {
+        if (state.directories[at] == emptied_directory && contains(state.isr, state.replicas[at]))
+            state.directories[at] = metadata::migrating_directory;
+    }
+}
+
 }  // namespace
 
 std::size_t bytes_of(const Request& part) {
@@ -55,7 +67,7 @@ protocol::PartitionRecord partition_record(const PartitionRef& which, const Part
     record.partition_id = which.index;
     record.replicas = state.replicas;
     record.isr = state.isr;
-    // No znode has these two. They mark withdrawn replicas, and a last member that is in doubt.
+    // These two mark withdrawn and emptied replicas, and a last member that is in doubt.
     record.directories = state.directories;
     if (!state.last_known_elr.empty()) record.last_known_elr = state.last_known_elr;
     record.adding_replicas = state.adding_replicas;
@@ -229,19 +241,8 @@ void Plan::settle(const metadata::Topic& topic,
     for (const auto& one : leaving)
         take_out(which, std::get<NodeId>(one));
     forget_withdrawals(which, restarted);
+    note_emptied(which, emptied);
     PartitionState state = current(which);
-    // If all replicas are empty, a leader would give the offsets of the lost records to others, and
-    // groups would skip these. An empty ISR also keeps the next controller from electing one.
-    const auto is_emptied = [&](NodeId id) { return emptied.contains(id); };
-    if (state.leader == no_node && state.isr.size() == 1 &&
-        std::ranges::all_of(state.replicas, is_emptied) &&
-        (before.leader == no_node || restarted(state.isr.front())) &&
-        config::has_safe_defaults(options_.controller.file)) {
-        state.isr.clear();
-        state.last_known_elr.clear();
-        write_next_epoch(which, state);
-        state = current(which);
-    }
     // Suppose that the last member has lost power. If it were elected, the others would remove the
     // records that it has lost. The scenario `unnoticed-power-loss` checks it.
     if (state.leader == no_node && state.isr.size() == 1 && state.last_known_elr.empty() &&
@@ -264,6 +265,22 @@ void Plan::settle(const metadata::Topic& topic,
     how.awaits_logs = true;
     if (const auto change = metadata::change_partition(which, state, {}, how))
         add_change(*change, AskedBy::other);
+}
+
+// If all replicas are empty, a leader would give the offsets of the lost records to others, and
+// groups would skip these. The brokers return one by one, perhaps under several controllers, so the
+// state's znode lists them. An empty ISR then keeps every controller from electing one.
+void Plan::note_emptied(const PartitionRef& which, const std::set<NodeId>& emptied) {
+    if (!config::has_safe_defaults(options_.controller.file)) return;
+    PartitionState next = current(which);
+    for (const NodeId id : emptied) {
+        if (next.leader == no_node || !contains(next.isr, id)) mark_emptied(next, id);
+    }
+    if (next.leader == no_node && has_only_emptied(next)) {
+        next.isr.clear();
+        next.last_known_elr.clear();
+    }
+    if (next != current(which)) write_next_epoch(which, std::move(next));
 }
 
 // The next process of a broker knows nothing of a withdrawal, so it would never end it.
@@ -337,8 +354,9 @@ void Plan::write_state(const PartitionRef& which, PartitionState next) {
     PartitionState& state = edited.topic.partitions[static_cast<std::size_t>(which.index.value())];
     CHECK(next.leader == state.leader || next.leader_epoch != state.leader_epoch,
           "a new leader gets a new leader epoch");
-    CHECK(!next.isr.empty() || state.isr.empty() || state.leader == no_node,
-          "the last member stays in the ISR, unless it has returned without its disk");
+    CHECK(!next.isr.empty() || state.isr.empty() || has_only_emptied(next),
+          "the last member stays in the ISR, unless all replicas have lost their disks");
+    unmark_in_sync(next);
     edited.parts.push_back(set_data(paths::state(edited.topic.name, which.index),
                                     state_text(next, controller_epoch_),
                                     state.partition_epoch));

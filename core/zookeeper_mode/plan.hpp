@@ -61,8 +61,8 @@ public:
 
     // Takes dead and restarted brokers out of the ISR, and elects a leader where one is missing.
     // Writes the first state of a partition whose leader epoch is -1. If the last member of the ISR
-    // returns as one of `doubted`, the election waits for the logs of all replicas. If all of them
-    // are among `emptied`, it waits for an unclean election.
+    // returns as one of `doubted`, the election waits for the logs of all replicas. The brokers
+    // of `emptied` have just returned with an empty directory.
     void settle(const metadata::Topic& topic,
                 PartitionIndex index,
                 const HasRestarted& restarted,
@@ -107,6 +107,7 @@ private:
     void add_partition(const protocol::PartitionRecord& record);
     void add_change(const protocol::PartitionChangeRecord& change, AskedBy asker);
     void initialize(const metadata::Topic& topic, PartitionIndex index);
+    void note_emptied(const metadata::PartitionRef& which, const std::set<NodeId>& emptied);
     void forget_withdrawals(const metadata::PartitionRef& which, const HasRestarted& restarted);
     void take_out(const metadata::PartitionRef& which, NodeId broker);
     void write_state(const metadata::PartitionRef& which, metadata::PartitionState next);

@@ -91,7 +91,6 @@ void ActiveController::take_cluster(StoredCluster cluster,
     arm_timer();
     replay(records_of(cluster));
     trusted_epochs_ = std::move(cluster.trusted_epochs);
-    emptied_.clear();
     replay_brokers(cluster.brokers);
     links_.drop_all();
     have_brokers_changed_ = true;
@@ -189,13 +188,13 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
     std::erase_if(shutting_down_, [&](const auto& one) {
         return !live.contains(one.first) || live.at(one.first).epoch != one.second;
     });
+    emptied_.clear();
     std::vector<metadata::Record> records;
     image()->brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
         if (live.contains(id)) return;
         log(trace::LogLevel::info, fmt::format("broker {} is gone: its session has ended", id));
         records.emplace_back(protocol::UnregisterBrokerRecord{id, broker->epoch});
         doubted_.erase(id);
-        emptied_.erase(id);
     });
     std::set<NodeId> restarted;
     for (const auto& [id, broker] : live) {
@@ -207,7 +206,6 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         const BrokerEpoch needed = known == trusted_epochs_.end() ? BrokerEpoch(0) : known->second;
         doubted_.erase(id);
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
-        emptied_.erase(id);
         // The znode of a broker's first registration says "new" for as long as its session lasts.
         if (broker.previous_epoch == epoch_of_new_directory && known != trusted_epochs_.end() &&
             known->second != broker.epoch) {

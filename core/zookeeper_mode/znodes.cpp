@@ -5,6 +5,7 @@
 #include "core/base/text/parse.hpp"
 #include "core/metadata/controller/requests.hpp"
 #include "core/metadata/controller/topic_name.hpp"
+#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/node_sets.hpp"
 #include "core/protocol/security_protocol.hpp"
 
@@ -261,10 +262,22 @@ bool needs_topic_id(const metadata::Topic& topic, const Reply& znode) {
     return znode.stat.version == 0 || topic.id != derived_id(topic.name, znode);
 }
 
+void mark_emptied(metadata::PartitionState& state, NodeId broker) {
+    const auto at = std::ranges::find(state.replicas, broker);
+    if (at == state.replicas.end()) return;
+    state.directories.resize(state.replicas.size(), metadata::migrating_directory);
+    state.directories[static_cast<std::size_t>(at - state.replicas.begin())] = emptied_directory;
+}
+
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch) {
+    Nodes emptied = state.replicas;
+    std::erase_if(emptied, [&](NodeId id) {
+        return metadata::directory_of(state, id) != emptied_directory;
+    });
     JsonObject object;
     object.value("controller_epoch", controller_epoch).value("leader", state.leader);
     if (state.leader_recovery_state != 0) object.value("leader_recovery_state", 1);
+    if (!emptied.empty()) object.json("glasslog_emptied", nodes_text(emptied));
     return object.value("version", 1)
         .value("leader_epoch", state.leader_epoch)
         .json("isr", nodes_text(state.isr))
@@ -282,6 +295,7 @@ std::optional<StateZnode> parse_state(const Buffer& data) {
                      LeaderEpoch(*leader_epoch),
                      nodes_of(members, "isr")};
     if (members.integer("leader_recovery_state") == 1) state.leader_recovery_state = 1;
+    state.emptied = nodes_of(members, "glasslog_emptied");
     if (state.leader != no_node && !metadata::contains(state.isr, state.leader))
         return std::nullopt;
     return state;

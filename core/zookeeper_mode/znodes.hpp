@@ -83,7 +83,15 @@ struct StateZnode {
     LeaderEpoch leader_epoch;
     std::vector<NodeId> isr;
     std::int8_t leader_recovery_state = 0;
+    std::vector<NodeId> emptied = {};  // the replicas with emptied_directory; Kafka ignores them
 };
+
+// Stands for the directory of a replica whose broker has returned with an empty one, until that
+// replica is in sync again. Kafka reserves this id, and does not use it.
+inline constexpr Uuid emptied_directory{0, 99};
+
+// Does nothing for a broker without a replica.
+void mark_emptied(metadata::PartitionState& state, NodeId broker);
 
 std::string state_text(const metadata::PartitionState& state, std::int32_t controller_epoch);
 std::optional<StateZnode> parse_state(const Buffer& data);
