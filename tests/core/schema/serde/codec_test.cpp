@@ -353,6 +353,24 @@ TEST(JsonCodecTest, ValidatesWhatItEncodes) {
     EXPECT_THAT(encoded(order, R"({"id":1,"address":{}})"), HasSubstr("required property 'city'"));
 }
 
+TEST(JsonCodecTest, NoIntegerPassesALimitByRounding) {
+    const auto with = [](const std::string& rule) {
+        return Schema{"JSON", R"({"items":{)" + rule + "}}", {}};
+    };
+    const Schema near = with(R"("maximum":9007199254740992)");
+
+    for (const char* json : {"[9007199254740993]", "[9007199254740993.0]", "[9007199254740995]"})
+        EXPECT_THAT(encoded(near, json), StartsWith("error: ")) << json;
+    EXPECT_THAT(encoded(with(R"("enum":[9007199254740992])"), "[9007199254740993]"),
+                StartsWith("error: "));
+    EXPECT_THAT(encoded(with(R"("maximum":100)"), "[18446744073709551615]"), StartsWith("error: "));
+    EXPECT_EQ(encoded(near, "[9007199254740992]"), "[9007199254740992]");
+    EXPECT_EQ(encoded(with(R"("minimum":0)"), "[9007199254740993]"), "[9007199254740993]");
+    EXPECT_EQ(encoded(with(R"("maximum":18446744073709551615)"), "[7]"), "[7]");
+    EXPECT_EQ(encoded(with(R"("type":"integer")"), "[18446744073709551615]"),
+              "[18446744073709551615]");
+}
+
 TEST(JsonCodecTest, KeepsTheDigitsOfNumbersAndLimitsTheDepth) {
     const Schema any{"JSON", "{}", {}};
 
