@@ -166,7 +166,7 @@ void App::Parts::open_named(const std::string& name, std::optional<std::size_t> 
 void App::Parts::open_document(const std::string& scenario,
                                const GuestConsent& consent,
                                Keeping keeping) {
-    if (!is_plain_text(scenario)) return notify(phrase("This file is not a scenario."));
+    if (!is_plain_text(scenario)) return notify(not_plain_text());
     workshop.open(scenario, consent, keeping);
     switch_to(workshop);
 }

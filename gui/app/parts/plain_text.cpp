@@ -16,6 +16,10 @@ bool is_plain_text(const std::string& bytes) {
     return bytes.find('\0') == bytes.npos;
 }
 
+Phrase not_plain_text() {
+    return phrase("This file is not a scenario. If it is a text, save it as UTF-8.");
+}
+
 std::string_view without_byte_order_mark(std::string_view text) {
     constexpr std::string_view mark = "\xEF\xBB\xBF";
     return text.substr(text.starts_with(mark) ? mark.size() : 0);

@@ -75,6 +75,11 @@ void WorkshopScreen::open(const std::string& scenario,
 
 // A text that cannot run becomes the draft of a new document, so that its own file stays as it is.
 void WorkshopScreen::show_document(const std::string& text, const GuestConsent& consent) {
+    if (!is_plain_text(text)) {
+        navigator_.notify(not_plain_text());
+        documents_.begin(first_workshop_scenario());
+        return show_document(first_workshop_scenario());
+    }
     const auto document = workshop::Document::read(text);
     std::optional<std::string> draft = document.draft();
     auto opened = Workshop::open(text, consent);

@@ -11,7 +11,7 @@ import { isInClass } from "./debug/classroom.js";
 import { Debug } from "./debug/debug.js";
 import { showFailure } from "./dialogs.js";
 import { language, set, tr } from "./dom.js";
-import { baseOf, entryNamed, entryOf, expand, fileBytesMax, textLengthMax, textOf } from "./library.js";
+import { baseOf, entryNamed, entryOf, expand, textLengthMax, textOf } from "./library.js";
 import { Screens } from "./screens/screens.js";
 import { bareAddress, linkOf, remember, scenariosIn, visit } from "./share.js";
 
@@ -61,9 +61,10 @@ export class Site {
 
     // Opens a file or a pasted text, which may be a link. The workshop's editor shows an error at its line.
     openText(given) {
+        if (given === null) return this.#say(tr("This cannot be opened: %1", tr("The text is too long.")));
         const text = plainText(given);
         const isLink = /^\s*\S+#\S+\s*$/.test(text);
-        const isForWorkshop = !isLink && !baseOf(text) && text.length <= fileBytesMax;
+        const isForWorkshop = !isLink && !baseOf(text);
         if (isForWorkshop) return this.showScreens("open_scenario", text);
         const error = isLink ? this.#openLink(text) : this.open(text);
         if (error) this.#say(tr("This cannot be opened: %1", error));

@@ -22,8 +22,7 @@ std::string DocumentFolder::path_of(const std::string& name) const {
 
 std::string DocumentFolder::read(const std::string& name) {
     const auto bytes = os::read_file(path_of(name));
-    const std::string text(bytes ? without_byte_order_mark(as_text(bytes->view())) : "");
-    return is_plain_text(text) ? text : "";
+    return std::string(bytes ? without_byte_order_mark(as_text(bytes->view())) : "");
 }
 
 // A file system without locks still has the comparison of the texts.

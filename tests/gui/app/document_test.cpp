@@ -243,13 +243,28 @@ TEST_F(DocumentTest, AWrongFileChangesNeitherTheDocumentNorItsDraft) {
 
     app_.open_scenario(std::string("\x89PNG\r\n\x1a\n\0\0\0\rIHDR", 16));
     play(frame_time);
-    EXPECT_EQ(app_.frame().announcement, "This file is not a scenario.");
+    EXPECT_EQ(app_.frame().announcement,
+              "This file is not a scenario. If it is a text, save it as UTF-8.");
     EXPECT_EQ(control("editor")->value, "my draft");
 
     app_.open_scenario("cluster nonsense\n");
     play(frame_time);
     EXPECT_EQ(control("editor")->value, "cluster nonsense\n");
     EXPECT_EQ(platform_.files.read("my-cluster"), before);
+}
+
+TEST_F(DocumentTest, AStoredDocumentInAnotherEncodingIsNamedAndLeftAlone) {
+    const std::string wide("\xFF\xFE#\0\n\0", 6);
+    ASSERT_TRUE(platform_.files.replace({"mine", ""}, wide));
+
+    app_.open_workshop();
+    play(frame_time);
+    EXPECT_THAT(app_.frame().announcement, HasSubstr("save it as UTF-8"));
+    enter();
+    use({"add-broker"});
+
+    EXPECT_EQ(platform_.files.read("mine"), wide);
+    EXPECT_EQ(platform_.document().find('\0'), std::string::npos);
 }
 
 TEST_F(DocumentTest, AStoredDocumentThatCannotRunIsNotOverwritten) {

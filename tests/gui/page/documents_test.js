@@ -113,6 +113,13 @@ asStudent("a file opens although it is too long for a link", workshop, laptop, a
     await student.tab.waitForFunction(() => document.title.startsWith("Theirs"));
 });
 
+asStudent("a file beyond the limit is refused, also if its line ends take it there", workshop, laptop, async (student) => {
+    await openFile(student, "huge.scenario", theirs + "#\r\n".repeat(1_500_000));
+
+    await student.tab.waitForFunction(() => document.body.textContent.includes("The text is too long."));
+    assert.doesNotMatch(await stored(student), /topic news/);
+});
+
 asStudent("two tabs each keep their work", workshop, laptop, async (student) => {
     await send(student, "left");
     const second = await student.inNewTab(workshop);

@@ -52,8 +52,9 @@ export class Store {
     }
 }
 
+// Passes null for a file that is too long.
 function chooseFile(onText) {
-    const onchange = async () => onText(await input.files[0].slice(0, fileBytesMax + 1).text());
+    const onchange = async () => onText(input.files[0].size > fileBytesMax ? null : await input.files[0].text());
     const input = el("input", { type: "file", id: "file", hidden: true, onchange });
     document.getElementById("file")?.remove();
     document.body.append(input);
