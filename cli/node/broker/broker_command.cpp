@@ -17,6 +17,7 @@
 #include "cli/node/broker/trace_flusher.hpp"
 #include "cli/node/broker/trace_output.hpp"
 #include "cli/node/doctor/checks.hpp"
+#include "core/base/internal_topics.hpp"
 #include "core/broker/broker.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/reactor.hpp"
@@ -24,6 +25,7 @@
 #include "core/config/settings/node.hpp"
 #include "core/config/settings/topics.hpp"
 #include "core/metadata/driver/service.hpp"
+#include "core/os/disk/kafka_guard.hpp"
 #include "core/os/heap.hpp"
 #include "core/os/os_clock.hpp"
 #include "core/os/os_node.hpp"
@@ -258,6 +260,8 @@ ExitCode serve(broker::Config config,
                std::optional<int> parent) {
     const NodeSecurity& security = setup.security;
     config.creating_logs_max = creating_logs_max(config);
+    os::KafkaGuard guard(fmt::format("{}/{}", config.log_directory, metadata_partition_name));
+    guard.place();
     std::vector<BrokerTrace*> traces;
     os::OsNode node(node_config(config, output, traces));
     os::HeapTrimmer trimmer(node.runtimes().front(), 16 << 20);
@@ -293,6 +297,7 @@ ExitCode serve(broker::Config config,
         }
         const auto on_started = [&](const Expected<broker::Started, IoError>& started) {
             if (!started) return abandon(started.error());
+            guard.place();  // A first start has only now made the folder.
             if (parent) print_address(*started);
             if (setup.is_kafka_format) print_kafka_start_lines(config.node_id);
             offer(*started, output.feed(), *traces.front());

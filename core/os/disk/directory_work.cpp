@@ -1,5 +1,6 @@
 #include "core/os/disk/directory_work.hpp"
 
+#include "core/os/disk/kafka_guard.hpp"
 #include "core/os/io_error.hpp"
 
 #include <algorithm>
@@ -63,7 +64,7 @@ Expected<std::vector<runtime::DirectoryEntry>, IoError> list_directory(const std
         if (entry == nullptr && errno != 0) return Unexpected{io_error(errno, path, "list")};
         if (entry == nullptr) break;
         const std::string entry_name = entry->d_name;
-        if (entry_name == "." || entry_name == "..") continue;
+        if (entry_name == "." || entry_name == ".." || entry_name == kafka_guard_name) continue;
 
         struct stat status{};
 

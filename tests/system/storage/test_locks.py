@@ -81,6 +81,29 @@ def test_java_and_a_node_exclude_each_other(terminal, node):
         assert REFUSAL in refusal(terminal, "broker server.properties")
 
 
+@pytest.mark.timeout(300)
+def test_kafka_changes_no_file_of_a_running_node_and_takes_over_after_its_crash(cluster):
+    nodes = cluster(1, {"metadata.max.idle.interval.ms": 0})
+    node = nodes.node(1)
+    nodes.run("produce", "orders", "--create-topic", input="a\n")
+
+    def metadata_files():
+        return {path.name: path.read_bytes() for path in (node.data / "__cluster_metadata-0").iterdir()}
+
+    node.pause()
+    before = metadata_files()
+    kafka = subprocess.run([*nodes.kafka_server(), node.config_path], capture_output=True, text=True, timeout=120)
+    assert kafka.returncode != 0
+    assert metadata_files() == before
+    assert "in-use-by-glasslog" in kafka.stdout + kafka.stderr
+
+    node.kill()
+    node.is_kafka = True
+    node.configure()
+    node.start()
+    assert nodes.run("consume", "orders", "--from-beginning", "--max-messages", 1).stdout == "a\n"
+
+
 @pytest.mark.quick
 @pytest.mark.parametrize("lock", [fcntl.lockf, fcntl.flock])
 def test_a_node_opens_no_directory_if_one_is_locked(terminal, stopped, lock):
