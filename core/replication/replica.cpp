@@ -580,14 +580,14 @@ FetchReply Replica::fetch(const Fetch& event) {
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
     Fetch informed = event;
     informed.expiry = log_.expiry();
-    informed.health = health();
+    informed.is_log_intact = !log_.damage() && runtime_.clock.now() < intact_until_;
     Effects effects = step(informed);
     const FetchReply reply = std::get<FetchReply>(effects.reply.at(0).reply);
     effects.reply.erase(effects.reply.begin());
     if (reply.diverging && reply.diverging->end == Offset(0) && event.offset < informed.expiry.end)
         report_new_copy(runtime_.trace, log_, event.reader.node);
-    if (reply.error == WireError::offset_not_available && informed.health == LogHealth::unknown)
-        check_health();
+    if (reply.error == WireError::offset_not_available && !informed.is_log_intact)
+        scrub_compacted();
     // A running pass does not know of this follower, and would make it begin again.
     if (effects.has_begun_copy && event.offset < log_.clean_end()) log_.cancel_compaction();
     execute_later(std::move(effects), {event});

@@ -324,9 +324,7 @@ private:
     template <typename T>
     T ask(const Event& event);
 
-    LogHealth health() const;
-    void check_health();
-    void check_health_from(Offset from);
+    void scrub_compacted();
 
     const runtime::Runtime& runtime_;
     ReplicaListener& listener_;
@@ -349,8 +347,9 @@ private:
     LeaderEpoch lost_epoch_ = no_leader_epoch;             // it led when its log became incomplete
     bool is_incomplete_ = false;  // the machine lacks records, and has no role
     DamageState damage_state_;
-    LogHealth checked_health_ = LogHealth::unknown;
-    Instant health_checked_at_;  // never, while a check runs
+    bool is_scrubbing_compacted_ = false;
+    Offset scrubbed_end_{0};  // how far that scrub has come
+    Instant intact_until_;    // its result counts until then
     Readable readable_;
     bool can_fetch_ = false;
     UniqueFunction<void()> opened_;

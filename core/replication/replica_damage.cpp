@@ -5,6 +5,7 @@
 #include "core/trace/kinds/partition.hpp"
 #include "core/trace/kinds/transaction.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace glasslog::replication {
@@ -87,30 +88,20 @@ void Replica::scrub(Offset from, std::size_t max_bytes, runtime::IoDone<storage:
     log_.scrub(from, max_bytes, gate_.wrap(std::move(scrubbed)));
 }
 
-LogHealth Replica::health() const {
-    constexpr Duration check_lifetime = Duration::seconds(30);
-    if (log_.damage()) return damage_state_.is_stuck ? LogHealth::unreadable : LogHealth::unknown;
-    if (checked_health_ == LogHealth::unknown) return LogHealth::unknown;
-    return runtime_.clock.now() - health_checked_at_ <= check_lifetime ? checked_health_
-                                                                       : LogHealth::unknown;
-}
-
-// Scrubs the records that a follower is about to give up. Damage that this finds is repaired as
-// usual, also from that follower.
-void Replica::check_health() {
-    if (log_.damage() || health_checked_at_ == Instant::never()) return;
-    checked_health_ = LogHealth::unknown;
-    health_checked_at_ = Instant::never();
-    check_health_from(log_.log_start());
-}
-
-void Replica::check_health_from(Offset from) {
-    scrub(from, storage::chunk_bytes_max, [this](const Expected<storage::Scrubbed, IoError>& step) {
-        if (step && step->next != no_offset && step->next < log_.expiry().end)
-            return check_health_from(step->next);
-        health_checked_at_ = runtime_.clock.now();
-        if (!log_.damage()) checked_health_ = step ? LogHealth::intact : LogHealth::unreadable;
-    });
+// Reads the records that a follower is about to give up. Damage that this finds is repaired as
+// usual, also from that follower. After a read error, its next Fetch resumes the scrub.
+void Replica::scrub_compacted() {
+    constexpr Duration result_lifetime = Duration::seconds(30);
+    if (log_.damage() || std::exchange(is_scrubbing_compacted_, true)) return;
+    auto scrubbed = [this, result_lifetime](const Expected<storage::Scrubbed, IoError>& step) {
+        is_scrubbing_compacted_ = false;
+        if (!step || log_.damage()) return;
+        const bool has_more = step->next != no_offset && step->next < log_.expiry().end;
+        scrubbed_end_ = has_more ? step->next : Offset(0);
+        if (has_more) return scrub_compacted();
+        intact_until_ = runtime_.clock.now() + result_lifetime;
+    };
+    scrub(std::min(scrubbed_end_, log_.log_end()), storage::chunk_bytes_max, std::move(scrubbed));
 }
 
 }  // namespace glasslog::replication

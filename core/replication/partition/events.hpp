@@ -125,13 +125,6 @@ struct Reader {
     bool is_tool() const { return node == debugging_replica; }
 };
 
-// Whether a leader can supply all its compacted records.
-enum class LogHealth : std::uint8_t {
-    unknown,  // it has not read them lately, or a repair is under way
-    intact,
-    unreadable,  // some of them are damaged, and their repair has failed
-};
-
 // Describes one partition of a Fetch. Only a follower sets log_start, to its own. An epoch of -1 is
 // not checked.
 struct Fetch {
@@ -144,7 +137,7 @@ struct Fetch {
     Offset log_start = no_offset;
     // The driver adds these facts of its own log to the Fetch of a follower.
     log::Expiry expiry = {};
-    LogHealth health = LogHealth::intact;
+    bool is_log_intact = true;  // a recent scrub has read all compacted records
 };
 
 // A Fetch that read less than min_bytes waits for records above `seen`.

@@ -57,9 +57,10 @@ bool may_miss_expired(const State& state, const Fetch& event) {
 
 // Makes a follower give up all its records, with the state of their producers. It lacks committed
 // ones, so the controller cannot elect it, unless it is still in the ISR. It also waits until this
-// log is known to be intact, because it may have the only good copy of a batch.
+// log is known to be intact, because it may have the only good copy of a batch. If no replica can
+// repair this log, it waits for the operator: to let it go on could bring deleted keys back.
 FetchReply send_back(const State& state, const Fetch& event, FetchReply reply) {
-    if (event.health != LogHealth::intact || is_member(state.isr, event.reader.node))
+    if (!event.is_log_intact || is_member(state.isr, event.reader.node))
         return {.error = WireError::offset_not_available};
     reply.diverging = log::EpochEnd{event.last_fetched_epoch, Offset(0)};
     reply.upto = reply.offset;
@@ -206,9 +207,7 @@ FetchReply Stepper::fetch_reply(const Fetch& event) const {
             return reply;
         }
     }
-    // No whole copy can be made of an unreadable log, so its follower keeps what it has.
-    if (rules_.expiry == ExpiryRule::copies_again && event.health != LogHealth::unreadable &&
-        may_miss_expired(state_, event))
+    if (rules_.expiry == ExpiryRule::copies_again && may_miss_expired(state_, event))
         return send_back(state_, event, reply);
     // A follower below the local start skips to the end of a copied segment. If no known segment
     // ends beyond its offset, it could not advance that way, so the records are read for it from

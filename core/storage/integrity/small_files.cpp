@@ -149,7 +149,7 @@ void SmallFiles::take_clean_marker(runtime::IoDone<std::optional<BrokerEpoch>> d
         }
         // Kafka leaves the copy as it is, and its own marker has a later epoch, or none.
         has_own_marker_ = verdict.state == PairState::intact && epoch >= BrokerEpoch(0);
-        had_seals_ &= has_own_marker_;
+        had_seals_ &= has_own_marker_ || !epoch;
         runner_.run(run_in_order(remove_pair(path)),
                     [epoch, done = std::move(done)](Expected<void, IoError> removed) mutable {
                         if (!removed) return done(Unexpected{std::move(removed).error()});
@@ -196,7 +196,8 @@ void SmallFiles::read_checkpoint(std::size_t index,
         const auto kind = static_cast<CheckpointKind>(index);
         all.at(index) = offsets_of(kind, *verdict);
         const OffsetCheckpoint offsets = all.at(index);
-        had_seals_ &= verdict->state != PairState::foreign || !verdict->content;
+        had_seals_ &= verdict->state != PairState::foreign || !verdict->content ||
+                      !decode_offset_checkpoint(verdict->content->view());
         const bool is_intact = verdict->state == PairState::intact && verdict->content;
         if (kind == CheckpointKind::log_start && is_intact && has_own_marker_) add_zero_starts(all);
         auto next = [this, index, all = std::move(all), done = std::move(done)](
