@@ -9,7 +9,7 @@
 #include "core/trace/kinds/security.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/history/group_record.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/properties/clients.hpp"
 #include "sim/workloads/attackers.hpp"
@@ -113,7 +113,7 @@ bool AccessChecks::may_complete(const LoadSpec& load) {
         return may(create, ResourceType::topic, topic) && may(read, ResourceType::topic, topic) &&
                may(write, ResourceType::topic, topic);
     };
-    return member->protocol != "streams" ||
+    return member->protocol != MemberProtocol::streams ||
            (may_own(repartition_topic(member->group)) && may_own(changelog_topic(member->group)));
 }
 

@@ -197,7 +197,7 @@ std::optional<std::string> GroupChecks::missing_of(const std::string& id) const 
     for (const auto& [node, application] : group.applications) {
         if (!application.is_running || (!are_all_members && application.owned.empty())) continue;
         topics.insert(application.topic);
-        if (application.protocol == "streams") topics.insert(repartition_topic(id));
+        if (application.protocol == MemberProtocol::streams) topics.insert(repartition_topic(id));
     }
     for (const auto& [name, partition] : group.partitions) {
         if (!topics.contains(partition.name.topic)) continue;

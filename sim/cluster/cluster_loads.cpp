@@ -53,7 +53,7 @@ constexpr Duration growing_metadata_age = Duration::seconds(5);
 // their pattern. With the default of metadata.max.age.ms, that would take five minutes.
 bool watches_partitions(const LoadSpec& load, const Scenario& scenario) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
-    if (member == nullptr || member->protocol != "classic") return false;
+    if (member == nullptr || member->protocol != MemberProtocol::classic) return false;
     if (load.tuning.subscribe == "pattern") return true;
     const auto is_growth = [](const Step& step) { return std::holds_alternative<GrowStep>(step); };
     return std::ranges::any_of(scenario.branches, is_growth, &Branch::step) ||
@@ -81,7 +81,7 @@ std::unique_ptr<LoadProgram> member_program(const runtime::Runtime& runtime,
                                             const MemberSetup& setup) {
     const auto& work = std::get<MemberLoad>(load.work);
     const auto& [scenario, source, history] = setup;
-    const bool is_streams = work.protocol == "streams";
+    const bool is_streams = work.protocol == MemberProtocol::streams;
     if (work.commits_in_transactions() && !is_streams)
         return std::make_unique<ProcessorProgram>(runtime, cluster, load, scenario, history);
     std::unique_ptr<ResultWriter> writer;

@@ -6,8 +6,8 @@
 #include "core/runtime/rare_paths.hpp"
 #include "sim/fuzz/stages.hpp"
 #include "sim/language/event_words.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/fault_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/run/chaos.hpp"
 

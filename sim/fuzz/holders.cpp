@@ -2,7 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "sim/fuzz/stages.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/setup.hpp"
 
 #include <fmt/format.h>

@@ -31,7 +31,7 @@ constexpr Duration reader_timeout_min = Duration::seconds(1);
 constexpr std::int64_t batch_overhead_bytes = 100;
 
 void make_idempotent(ProduceLoad& load) {
-    load.acks = "all";
+    load.acks = Acks::all;
     load.is_idempotent = true;
     load.in_flight_count = std::min(load.in_flight_count, idempotent_in_flight_limit);
 }
@@ -47,8 +47,9 @@ public:
         load.every = dice_.between(plan_.gap, plan_.gap * 2) *
                      std::min<std::int64_t>(std::ssize(setup_.topics), 2);
         load.size_bytes = dice_.magnitude(16, dice_.percent(97) ? 1'024 : 60'000);
-        load.acks = dice_.percent(80) ? "all" : dice_.pick({"1", "1", "0"});
-        load.is_idempotent = load.acks == "all" && dice_.percent(75);
+        load.acks =
+            dice_.percent(80) ? Acks::all : dice_.pick({Acks::leader, Acks::leader, Acks::none});
+        load.is_idempotent = load.acks == Acks::all && dice_.percent(75);
         load.linger =
             dice_.percent(20) ? Duration() : dice_.magnitude(one_millisecond, plan_.patience / 2);
         load.request_timeout = request_timeout();
@@ -108,11 +109,12 @@ public:
         load.fetch_wait_max = dice_.magnitude(
             std::min(plan_.patience / (dice_.percent(15) ? 16 : 2), load.request_timeout / 2),
             std::min(plan_.patience, load.request_timeout / 2));
-        if (load.protocol == "streams") load.process = dice_.percent(30) ? "shared" : "";
+        if (load.protocol == MemberProtocol::streams)
+            load.process = dice_.percent(30) ? "shared" : "";
         load.is_static = dice_.percent(load.is_static ? 85 : 25);
         load.is_read_committed = dice_.percent(plan_.has(Feature::transactions) ? 70 : 5);
         if (!load.output.empty()) load.transactions = transactions(poll * 2 + plan_.patience);
-        if (load.protocol != "classic") return load;
+        if (load.protocol != MemberProtocol::classic) return load;
         load.session_timeout = plan_.draw_timeout(dice_);
         load.heartbeat_interval = load.session_timeout / dice_.pick({3, 3, 3, 4, 6});
         load.heartbeat_interval = Duration::milliseconds(load.heartbeat_interval.milliseconds());
@@ -234,9 +236,9 @@ public:
         add_producers();
         for (std::size_t left = dice_.pick<std::size_t>({0, 1, 1, 1, 2}); left > 0; --left)
             add_reader("r", options_.consumer());
-        if (plan_.has(Feature::classic_groups)) add_group("classic");
-        if (plan_.has(Feature::consumer_groups)) add_group("consumer");
-        if (plan_.has(Feature::streams_groups)) add_group("streams");
+        if (plan_.has(Feature::classic_groups)) add_group(MemberProtocol::classic);
+        if (plan_.has(Feature::consumer_groups)) add_group(MemberProtocol::consumer);
+        if (plan_.has(Feature::streams_groups)) add_group(MemberProtocol::streams);
         if (plan_.has(Feature::share_groups)) add_share_group();
         add_administrators();
         if (dice_.percent(1)) add_models();
@@ -358,27 +360,31 @@ private:
                !file.contains(settings::group_consumer_migration_policy.key);
     }
 
-    void add_group(const std::string& protocol) {
-        MemberLoad common{.group = protocol + "-group", .protocol = protocol};
+    void add_group(MemberProtocol protocol) {
+        MemberLoad common{.group = std::string(trace::spelling(protocol)) + "-group",
+                          .protocol = protocol};
         const std::string topic = any_input();
-        if (dice_.percent(12)) common.from = "latest";
-        if (plan_.has(Feature::transactions) && dice_.percent(protocol == "streams" ? 35 : 60))
+        if (dice_.percent(12)) common.from = OffsetReset::latest;
+        if (plan_.has(Feature::transactions) &&
+            dice_.percent(protocol == MemberProtocol::streams ? 35 : 60))
             add_results(common);
-        if (protocol != "streams") draw_habits(common);
+        if (protocol != MemberProtocol::streams) draw_habits(common);
         common.is_static = dice_.percent(25);
-        const bool do_habits_differ = protocol != "streams" && dice_.percent(20);
-        const bool is_mixed = protocol == "consumer" && may_mix_protocols() && dice_.percent(75);
+        const bool do_habits_differ = protocol != MemberProtocol::streams && dice_.percent(20);
+        const bool is_mixed =
+            protocol == MemberProtocol::consumer && may_mix_protocols() && dice_.percent(75);
         const std::size_t count = dice_.pick<std::size_t>({is_mixed ? 2U : 1U, 2, 2, 3, 3});
         for (std::size_t number = 0; number < count; ++number) {
             MemberLoad own = common;
             if (is_mixed && (number < 2 ? number == 0 : dice_.percent(50))) {
-                own.protocol = "classic";
+                own.protocol = MemberProtocol::classic;
                 own.assignor.clear();
             }
-            if (do_habits_differ && number > 0 && own.commit != "never")
-                own.commit = dice_.pick({"after", "auto", "before"});
+            if (do_habits_differ && number > 0 && own.commit != CommitMode::never)
+                own.commit =
+                    dice_.pick({CommitMode::after, CommitMode::automatic, CommitMode::before});
             own.starts_later = number > 0 && dice_.percent(30);
-            const bool reads_another = protocol != "streams" && dice_.percent(10);
+            const bool reads_another = protocol != MemberProtocol::streams && dice_.percent(10);
             add("m", reads_another ? any_input() : topic, options_.member_like(std::move(own)));
         }
     }
@@ -387,11 +393,15 @@ private:
         const std::vector<std::string> assignors = assignors_of(member);
         if (dice_.percent(75)) member.assignor = dice_.pick(assignors);
         if (dice_.percent(member.output.empty() ? 35 : 20))
-            member.commit = dice_.pick({"auto", "auto", "before", "never"});
+            member.commit = dice_.pick({CommitMode::automatic,
+                                        CommitMode::automatic,
+                                        CommitMode::before,
+                                        CommitMode::never});
     }
 
     void add_results(MemberLoad& member) {
-        member.output = add_output_topic(member.protocol + "-results", dice_.pick({1, 2}));
+        member.output = add_output_topic(std::string(trace::spelling(member.protocol)) + "-results",
+                                         dice_.pick({1, 2}));
         // A jump of a clock is never healed. If the topic refused the timestamp of each result for
         // it, the member would repeat one transaction for ever.
         for (const char* const key : {settings::message_timestamp_before_max_ms.key,
@@ -410,7 +420,7 @@ private:
 
     void add_share_group() {
         WorkerLoad common{.group = "share-group",
-                          .from = dice_.percent(85) ? "earliest" : "latest"};
+                          .from = dice_.percent(85) ? OffsetReset::earliest : OffsetReset::latest};
         // If all workers are slow, one acknowledges records whose locks have passed to another.
         if (dice_.percent(20)) common.work = plan_.patience;
         if (dice_.percent(40)) common.poison = dice_.magnitude(1, 40);

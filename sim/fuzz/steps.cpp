@@ -13,7 +13,6 @@
 #include "sim/fuzz/workable.hpp"
 #include "sim/language/drawing.hpp"
 #include "sim/language/load_options.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/workloads/admin/inspect_program.hpp"
 
@@ -332,15 +331,16 @@ public:
 
     // A group whose last member of the consumer protocol leaves becomes a classic one (KIP-848).
     Episode roll_back_protocol() {
-        const auto member_of = [](const LoadSpec& load, std::string_view protocol) {
+        const auto member_of = [](const LoadSpec& load, MemberProtocol protocol) {
             const auto* const member = std::get_if<MemberLoad>(&load.work);
             return member != nullptr && member->protocol == protocol ? member : nullptr;
         };
         Episode episode;
         for (const LoadSpec& load : setup_.loads) {
-            const MemberLoad* const member = member_of(load, "consumer");
+            const MemberLoad* const member = member_of(load, MemberProtocol::consumer);
             const auto is_classic_peer = [&](const LoadSpec& other) {
-                return member_of(other, "classic") && group_of_load(other) == member->group;
+                return member_of(other, MemberProtocol::classic) &&
+                       group_of_load(other) == member->group;
             };
             if (member == nullptr || std::ranges::none_of(setup_.loads, is_classic_peer)) continue;
             const Duration absence = dice_.between(plan_.patience / 2, plan_.fault_time_max());

@@ -47,15 +47,16 @@ void GroupHistory::add_application(NodeId node,
     added.protocol = work.protocol;
     added.assignor = work.assignor.empty() ? "range" : work.assignor;
     added.is_static |= work.is_static;
-    added.commits = work.commit != "never";
+    added.commits = work.commit != CommitMode::never;
     added.has_results = !work.output.empty();
     (work.commits_in_transactions() ? added.writes : added.has_committed_apart) = true;
-    added.has_started_at_latest |= work.from == "latest";
+    added.has_started_at_latest |= work.from == OffsetReset::latest;
     // An application that writes reads only committed input.
     added.has_read_committed |= work.is_read_committed || added.has_results;
-    (work.commit == "before" ? added.has_committed_before : added.has_committed_later) = true;
+    (work.commit == CommitMode::before ? added.has_committed_before : added.has_committed_later) =
+        true;
     incarnations_.try_emplace(load.topic, promises().of_topic(load.topic).incarnation);
-    if (work.protocol == "streams") {
+    if (work.protocol == MemberProtocol::streams) {
         group.is_streams = true;
         added.process = work.process.empty() ? load.client : work.process;
     }

@@ -6,6 +6,7 @@
 #include "core/base/ids.hpp"
 #include "core/base/time.hpp"
 #include "sim/history/partition_progress.hpp"
+#include "sim/language/loads.hpp"
 
 #include <fmt/format.h>
 
@@ -79,7 +80,7 @@ struct Ownership {
 struct ApplicationView {
     std::string name;
     std::string topic;
-    std::string protocol;
+    MemberProtocol protocol = MemberProtocol::classic;
     std::string assignor;
     bool is_static = false;
     bool commits = true;

@@ -2,8 +2,8 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/phrase.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/guest_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 
 #include <algorithm>
 #include <variant>
@@ -24,7 +24,7 @@ bool does_session_work(const LoadSpec& load) {
 
 bool is_streams_load(const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
-    return member != nullptr && member->protocol == "streams";
+    return member != nullptr && member->protocol == MemberProtocol::streams;
 }
 
 bool is_transactional_load(const LoadSpec& load) {

@@ -2,204 +2,170 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/base/text/parse.hpp"
-#include "core/config/values.hpp"
-#include "sim/faults/duration_text.hpp"
-#include "sim/language/parser/token_reader.hpp"
+#include "sim/language/option_fields.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <initializer_list>
 #include <utility>
 
 namespace glasslog::sim {
 namespace {
 
-using OptionSet = Expected<void, Phrase>;
-
-// Each of these points to a field of a load, and says which values it accepts.
-struct WordField {
-    std::string* word;
-    std::vector<std::string> choices;
-};
-
-struct CountField {
-    std::int64_t* count;
-    std::int64_t low;
-    std::int64_t high;
-};
-
-struct TimeField {
-    Duration* time;
-    Duration low = {};
-    Duration high = load_time_max;
-};
-
-// A producer has either a rate or a time between its records.
-struct RateField {
-    ProduceLoad* work;
-};
-
-struct EveryField {
-    ProduceLoad* work;
-};
-
-using ListField = std::vector<std::string>*;
-
+// A table has its options in the order in which a load line is printed.
 struct LoadOption {
-    const char* key;
-    std::variant<WordField, CountField, TimeField, RateField, EveryField, ListField, bool*> field;
+    std::string key;
+    OptionField field;
+    int place_in_set = 0;  // its position among the options of a `set` step; 0 if it is none
+    bool is_always_printed = false;  // otherwise only if it differs from the default
+    bool applies = true;
+    bool has_equals_sign = false;  // it is written as one word, such as acks=all
 };
 
-TimeField timeout_field(Duration& time) {
+using LoadOptions = std::vector<LoadOption>;
+
+constexpr bool always_printed = true;
+constexpr bool if_changed = false;
+
+TimeField timeout_field(auto& time) {
     return {&time, Duration::milliseconds(10)};
 }
 
-void add_transaction_options(TransactionOptions& transactions, std::vector<LoadOption>& options) {
-    options.push_back({"hold", TimeField{&transactions.hold}});
-    options.push_back({"abort-every", CountField{&transactions.abort_every, 0, INT32_MAX}});
+CountField every_nth_field(std::int64_t& count) {
+    return {.count = &count, .low = 1, .can_end = true};
+}
+
+LoadOptions transaction_options(TransactionOptions& own, bool applies) {
+    return {{"id", NameField{&own.id, phrase("a transactional id")}, 0, if_changed, applies},
+            {"abort-every", CountField{&own.abort_every}, 21, if_changed, applies},
+            {"hold", TimeField{&own.hold}, 20, if_changed, applies},
+            {"timeout", timeout_field(own.timeout), 0, if_changed, applies},
+            {"keeps-epoch", &own.keeps_epoch, 0, if_changed, applies}};
 }
 
 // Transactions determine the acknowledgements, the idempotence and the delivery timeout.
-std::vector<LoadOption> options_with_transactions(ProduceLoad& work) {
-    std::vector<LoadOption> options{
-        {"rate", RateField{&work}},
-        {"every", EveryField{&work}},
-        {"linger", TimeField{&work.linger}},
-        {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
-        {"request-timeout", timeout_field(work.request_timeout)},
-        {"in-flight", CountField{&work.in_flight_count, 0, in_flight_limit}},
-        {"keys", &work.keys},
-        {"values", &work.values}};
-    add_transaction_options(work.transactions, options);
+LoadOptions options_in(ProduceLoad& load) {
+    using Form = KeysField::Form;
+    const bool is_plain = load.transaction_records == 0;
+    LoadOptions options{
+        {"rate", RateField{&load}, 2, always_printed},
+        {"size", CountField{&load.size_bytes, 1, record_bytes_max}, 7, always_printed},
+        {"acks", choice_field(load.acks), is_plain ? 1 : 0, always_printed, true, true},
+        {"linger", TimeField{&load.linger}, 5, always_printed},
+        {"every", TimeField{&load.every, Duration::milliseconds(1)}, 3},
+        {"idempotent", &load.is_idempotent, is_plain ? 4 : 0},
+        {"keyed", KeysField{&load, Form::numbered}},
+        {"key", KeysField{&load, Form::one}},
+        {"keys", KeysField{&load, Form::several}, 10},
+        {"values", &load.values, 11},
+        {"delete-every", every_nth_field(load.delete_every)},
+        {"in-flight", CountField{&load.in_flight_count, 1, in_flight_limit, true}, 6},
+        {"later", &load.starts_later},
+        {"count", CountField{&load.count}},
+        {"request-timeout", timeout_field(load.request_timeout), 8},
+        {"delivery-timeout", timeout_field(load.delivery_timeout), is_plain ? 9 : 0},
+        {"transaction", CountField{&load.transaction_records, 1, 100'000}}};
+    std::ranges::move(transaction_options(load.transactions, !is_plain),
+                      std::back_inserter(options));
+    options.push_back({"fields", &load.schema});
     return options;
 }
 
-std::vector<LoadOption> options_in(ProduceLoad& work) {
-    if (work.transaction_records > 0) return options_with_transactions(work);
-    return {{"acks", WordField{&work.acks, {"0", "1", "all"}}},
-            {"rate", RateField{&work}},
-            {"every", EveryField{&work}},
-            {"idempotent", &work.is_idempotent},
-            {"linger", TimeField{&work.linger}},
-            {"in-flight", CountField{&work.in_flight_count, 0, in_flight_limit}},
-            {"size", CountField{&work.size_bytes, 1, record_bytes_max}},
-            {"request-timeout", timeout_field(work.request_timeout)},
-            {"delivery-timeout", timeout_field(work.delivery_timeout)},
-            {"keys", &work.keys},
-            {"values", &work.values}};
+LoadOptions options_in(ConsumeLoad& load) {
+    return {{"forgetful", &load.is_repeating},
+            {"read-committed", &load.is_read_committed},
+            {"request-timeout", timeout_field(load.request_timeout)},
+            {"needs", &load.schema}};
 }
 
-std::vector<LoadOption> options_in(MemberLoad& work) {
-    std::vector<LoadOption> options{
-        {"work", TimeField{&work.work}},
-        {"batch", CountField{&work.poll_records_max, 1, poll_records_limit}},
-        {"commit", WordField{&work.commit, {"after", "before", "auto", "never"}}},
-        {"from", WordField{&work.from, {"earliest", "latest"}}},
-        {"assignor", WordField{&work.assignor, assignors_of(work)}},
-        {"poll-interval", timeout_field(work.poll_interval_max)},
-        {"request-timeout", timeout_field(work.request_timeout)},
-        {"fetch-wait", timeout_field(work.fetch_wait_max)},
-        {"static", &work.is_static},
-        {"read-committed", &work.is_read_committed}};
-    const auto erase = [&](std::initializer_list<std::string_view> keys) {
-        std::erase_if(options,
-                      [&](const LoadOption& one) { return std::ranges::count(keys, one.key) > 0; });
-    };
-    if (work.protocol == "streams") erase({"commit", "assignor"});
-    if (!work.output.empty()) {
-        erase({"read-committed"});
-        add_transaction_options(work.transactions, options);
-    }
-    if (work.protocol != "classic") return options;
-    options.push_back({"session", timeout_field(work.session_timeout)});
-    options.push_back({"heartbeat", timeout_field(work.heartbeat_interval)});
+// Except in the classic protocol, the broker sets session timeout and heartbeat interval.
+LoadOptions options_in(MemberLoad& load) {
+    const bool is_classic = load.protocol == MemberProtocol::classic;
+    const bool is_streams = load.protocol == MemberProtocol::streams;
+    const bool writes = !load.output.empty();
+    const ChoiceField assignor{assignors_of(load), load.assignor, [&load](const std::string& word) {
+                                   load.assignor = word;
+                               }};
+    const NameField process{&load.process, phrase("the name of a process")};
+    LoadOptions options{
+        {"assignor", assignor, 5, if_changed, !is_streams},
+        {"process", process, 0, if_changed, is_streams},
+        {"commit", choice_field(load.commit), 3, always_printed, !is_streams},
+        {"from", choice_field(load.from), 4, is_streams ? if_changed : always_printed},
+        {"batch", CountField{&load.poll_records_max, 1, poll_records_limit}, 2, always_printed},
+        {"work", TimeField{&load.work}, 1, always_printed},
+        {"session", timeout_field(load.session_timeout), 30, always_printed, is_classic},
+        {"heartbeat", timeout_field(load.heartbeat_interval), 31, always_printed, is_classic},
+        {"poll-interval", timeout_field(load.poll_interval_max), 6, always_printed},
+        {"request-timeout", timeout_field(load.request_timeout), 7, always_printed},
+        {"fetch-wait", timeout_field(load.fetch_wait_max), 8},
+        {"static", &load.is_static, 9},
+        {"later", &load.starts_later},
+        {"read-committed", &load.is_read_committed, writes ? 0 : 10},
+        {"writes", NameField{&load.output, {}, true}}};
+    std::ranges::move(transaction_options(load.transactions, writes), std::back_inserter(options));
+    options.push_back({"needs", &load.schema});
     return options;
 }
 
-std::vector<LoadOption> options_in(WorkerLoad& work) {
-    return {{"work", TimeField{&work.work}},
-            {"batch", CountField{&work.poll_records_max, 1, poll_records_limit}},
-            {"fail-every", CountField{&work.fail_every, 0, INT32_MAX}},
-            {"reject-every", CountField{&work.reject_every, 0, INT32_MAX}},
-            {"request-timeout", timeout_field(work.request_timeout)}};
+LoadOptions options_in(WorkerLoad& load) {
+    return {{"from", choice_field(load.from), 0, always_printed},
+            {"batch", CountField{&load.poll_records_max, 1, poll_records_limit}, 2, always_printed},
+            {"work", TimeField{&load.work}, 1, always_printed},
+            {"poison", CountField{&load.poison}},
+            {"fail-every", every_nth_field(load.fail_every), 3},
+            {"reject-every", every_nth_field(load.reject_every), 4},
+            {"renew-every", timeout_field(load.renew_every)},
+            {"dead-letters", NameField{&load.dead_letters, phrase("the name of a topic")}},
+            {"request-timeout", timeout_field(load.request_timeout), 5, always_printed},
+            {"needs", &load.schema},
+            {"later", &load.starts_later}};
 }
 
-std::vector<LoadOption> options_in(LoadSpec& load) {
-    if (auto* const producer = std::get_if<ProduceLoad>(&load.work)) return options_in(*producer);
-    if (auto* const member = std::get_if<MemberLoad>(&load.work)) return options_in(*member);
-    if (auto* const worker = std::get_if<WorkerLoad>(&load.work)) return options_in(*worker);
+LoadOptions options_in(auto& /*load*/) {
     return {};
 }
 
-std::string option_text(const LoadOption& option) {
-    return std::visit(
-        overloaded{
-            [](const WordField& f) { return *f.word; },
-            [](const CountField& f) { return std::to_string(*f.count); },
-            [](const TimeField& f) { return duration_text(*f.time); },
-            [](const RateField& f) {
-                return f.work->every ? "" : fmt::format("{}/s", f.work->rate_per_second);
-            },
-            [](const EveryField& f) { return f.work->every ? duration_text(*f.work->every) : ""; },
-            [](ListField list) { return fmt::format("{}", fmt::join(*list, ", ")); },
-            [](bool* flag) { return std::string(*flag ? "true" : "false"); }},
-        option.field);
+// The options point into the load.
+LoadOptions table_of(LoadSpec& load) {
+    return std::visit([](auto& work) { return options_in(work); }, load.work);
 }
 
-OptionSet read_field(const WordField& field, const std::string& text) {
-    if (std::ranges::count(field.choices, text) == 0)
-        return Unexpected{phrase("one of %1", fmt::format("{}", fmt::join(field.choices, ", ")))};
-    *field.word = text;
-    return {};
+LoadOptions settable_options(LoadSpec& load) {
+    LoadOptions options = table_of(load);
+    std::erase_if(options, [](const auto& one) { return !one.applies || one.place_in_set == 0; });
+    std::ranges::sort(options, {}, &LoadOption::place_in_set);
+    return options;
 }
 
-OptionSet read_field(const CountField& field, const std::string& text) {
-    const auto count = parse_number<std::int64_t>(text);
-    if (!count || *count < field.low || *count > field.high)
-        return Unexpected{phrase("a number from %1 to %2", field.low, field.high)};
-    *field.count = *count;
-    return {};
+// Returns the words with which the option can begin in a load line.
+std::vector<std::string> first_words(const LoadOption& option) {
+    if (!option.has_equals_sign) return {option.key};
+    std::vector<std::string> words;
+    for (const std::string& choice : std::get<ChoiceField>(option.field).choices)
+        words.push_back(option.key + "=" + choice);
+    return words;
 }
 
-OptionSet read_field(const TimeField& field, const std::string& text) {
-    const std::optional<Duration> time = to_duration(text);
-    if (!time || *time < field.low || *time > field.high) {
-        return Unexpected{
-            phrase("a time from %1 to %2", duration_text(field.low), duration_text(field.high))};
+// The error for a next word that begins no option of the load.
+InputError unknown_option(const TokenReader& line, LoadSpec& load) {
+    const std::string& word = line.peek().text;
+    TransactionOptions unused;
+    const LoadOptions of_transactions = transaction_options(unused, true);
+    const bool is_producer = std::holds_alternative<ProduceLoad>(load.work);
+    if (std::ranges::count(of_transactions, word, &LoadOption::key) > 0 &&
+        (is_producer || std::holds_alternative<MemberLoad>(load.work))) {
+        return line.error_at(
+            line.place(),
+            phrase("'%1' in a load without transactions", word),
+            phrase("'%1' before it", is_producer ? "transaction N" : "writes TOPIC"),
+            {});
     }
-    *field.time = *time;
-    return {};
-}
-
-OptionSet read_field(const RateField& field, const std::string& text) {
-    const std::optional<std::int64_t> rate = to_rate(text);
-    if (!rate) return Unexpected{phrase("a rate such as 200/s, at most %1/s", rate_max)};
-    field.work->rate_per_second = *rate;
-    field.work->every.reset();
-    return {};
-}
-
-OptionSet read_field(const EveryField& field, const std::string& text) {
-    Duration every;
-    TRY(read_field(TimeField{&every, Duration::milliseconds(1)}, text));
-    field.work->every = every;
-    return {};
-}
-
-OptionSet read_field(ListField list, const std::string& text) {
-    list->clear();
-    for (const std::string_view word : config::words_of(text)) {
-        if (!word.empty()) list->emplace_back(word);
-    }
-    return {};
-}
-
-OptionSet read_field(bool* flag, const std::string& text) {
-    if (text != "true" && text != "false") return Unexpected{phrase("true or false")};
-    *flag = text == "true";
-    return {};
+    std::vector<std::string> words = option_words(load);
+    if (std::holds_alternative<ConsumeLoad>(load.work)) words.insert(words.begin(), "group");
+    TokenReader probe = line;
+    return with_hint(probe.take_one_of(words).error(), reason_against(load, word));
 }
 
 }  // namespace
@@ -211,7 +177,7 @@ std::optional<std::int64_t> to_rate(std::string_view text) {
 }
 
 std::vector<std::string> assignors_of(const MemberLoad& member) {
-    if (member.protocol != "classic") return {"uniform", "range"};
+    if (member.protocol != MemberProtocol::classic) return {"uniform", "range"};
     return {"range", "roundrobin", "sticky", "cooperative-sticky"};
 }
 
@@ -221,26 +187,63 @@ bool is_plain(const LoadSpec& load) {
                                  },
                                  [](const ConsumeLoad& c) { return c.schema.fields.empty(); },
                                  [](const MemberLoad& m) {
-                                     return m.output.empty() && m.protocol != "streams" &&
+                                     return m.output.empty() &&
+                                            m.protocol != MemberProtocol::streams &&
                                             m.schema.fields.empty();
                                  },
                                  [](const auto&) { return false; }},
                       load.work);
 }
 
+std::vector<std::string> option_words(LoadSpec load) {
+    std::vector<std::string> words;
+    for (const LoadOption& option : table_of(load)) {
+        if (option.applies) std::ranges::move(first_words(option), std::back_inserter(words));
+    }
+    return words;
+}
+
+Expected<void, InputError> take_option(TokenReader& line, const Scenario& above, LoadSpec& load) {
+    for (const LoadOption& option : table_of(load)) {
+        for (const std::string& word : first_words(option)) {
+            if (!option.applies || !line.skip(word)) continue;
+            if (!option.has_equals_sign) return take_field(line, above, option.field);
+            std::get<ChoiceField>(option.field).choose(word.substr(option.key.size() + 1));
+            return {};
+        }
+    }
+    return Unexpected{unknown_option(line, load)};
+}
+
+std::string print_options(LoadSpec load) {
+    LoadSpec plain;
+    std::visit([&]<typename Work>(const Work&) { plain.work = Work(); }, load.work);
+    const LoadOptions options = table_of(load);
+    const LoadOptions defaults = table_of(plain);
+    std::string out;
+    for (std::size_t at = 0; at < options.size(); ++at) {
+        const LoadOption& one = options[at];
+        std::string text = print_field(one.key, one.field);
+        const bool is_changed = text != print_field(one.key, defaults[at].field);
+        if (one.has_equals_sign) text[one.key.size() + 1] = '=';
+        if (one.applies && (is_changed || one.is_always_printed)) out += text;
+    }
+    return out;
+}
+
 Settings options_of(const LoadSpec& load) {
     if (!is_plain(load)) return {};
     LoadSpec copy = load;
     Settings options;
-    for (const LoadOption& option : options_in(copy))
-        options.emplace_back(option.key, option_text(option));
+    for (const LoadOption& option : settable_options(copy))
+        options.emplace_back(option.key, field_text(option.field));
     return options;
 }
 
 std::vector<std::string> option_keys(const LoadSpec& load) {
     LoadSpec copy = load;
     std::vector<std::string> keys;
-    for (const LoadOption& option : options_in(copy))
+    for (const LoadOption& option : settable_options(copy))
         keys.emplace_back(option.key);
     for (const TuningOption& option : tuning_options()) {
         if (fits(option, load)) keys.emplace_back(option.key);
@@ -250,12 +253,24 @@ std::vector<std::string> option_keys(const LoadSpec& load) {
 
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key) {
     LoadSpec copy = load;
-    for (const LoadOption& option : options_in(copy)) {
+    for (const LoadOption& option : settable_options(copy)) {
         if (key != option.key) continue;
-        if (const auto* words = std::get_if<WordField>(&option.field)) return words->choices;
+        if (const auto* words = std::get_if<ChoiceField>(&option.field)) return words->choices;
         if (std::holds_alternative<bool*>(option.field)) return {"true", "false"};
     }
     return {};
+}
+
+const TransactionOptions* transactions_of(const LoadSpec& load) {
+    if (const auto* const producer = std::get_if<ProduceLoad>(&load.work))
+        return producer->transaction_records > 0 ? &producer->transactions : nullptr;
+    const auto* const member = std::get_if<MemberLoad>(&load.work);
+    return member != nullptr && !member->output.empty() ? &member->transactions : nullptr;
+}
+
+std::string transactional_id_of(const LoadSpec& load) {
+    const std::string& id = transactions_of(load)->id;
+    return id.empty() ? load.client : id;
 }
 
 Wording reason_against(const LoadSpec& load, std::string_view key) {
@@ -268,7 +283,7 @@ Wording reason_against(const LoadSpec& load, std::string_view key) {
     }
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr) return {};
-    const bool is_streams = member->protocol == "streams";
+    const bool is_streams = member->protocol == MemberProtocol::streams;
     if (is_streams && key == "assignor")
         return phrase("the broker assigns the tasks of a streams group");
     if (is_streams && key == "commit")
@@ -276,7 +291,7 @@ Wording reason_against(const LoadSpec& load, std::string_view key) {
     if (is_streams && key == "subscribe")
         return phrase("the broker refuses a topology with a pattern");
     if (!is_streams && key == "process") return phrase("only a streams group knows processes");
-    if (member->protocol != "classic" && (key == "session" || key == "heartbeat"))
+    if (member->protocol != MemberProtocol::classic && (key == "session" || key == "heartbeat"))
         return phrase(
             "with this protocol the broker sets the timeouts, so put them on the cluster line");
     return {};
@@ -298,10 +313,8 @@ Expected<void, Phrase> set_option(LoadSpec& load,
                                   const std::string& value) {
     const TuningOption* const tuned = find_tuning_option(key);
     if (tuned != nullptr && fits(*tuned, load)) return set_tuning(*tuned, value, load.tuning);
-    for (const LoadOption& option : options_in(load)) {
-        if (key != option.key) continue;
-        return std::visit([&](const auto& field) { return read_field(field, value); },
-                          option.field);
+    for (const LoadOption& option : settable_options(load)) {
+        if (key == option.key) return read_field(option.field, value);
     }
     return Unexpected{
         phrase("one of the options %1", fmt::format("{}", fmt::join(option_keys(load), ", ")))};

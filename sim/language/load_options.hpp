@@ -1,7 +1,10 @@
 #pragma once
 
-// The options of loads that a `set` step can change, each as key=value.
+// The options of producers, consumers, members and workers. One table for each serves the parser
+// and the printer of load lines, and the `set` step, in which some of them are written as
+// key=value.
 
+#include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
 #include "core/base/text/wording.hpp"
 #include "sim/language/loads.hpp"
@@ -14,10 +17,12 @@
 
 namespace glasslog::sim {
 
+class TokenReader;
+struct Scenario;
+
 // Loads multiply their times, as by the size of a burst. This limit keeps that from overflowing.
 inline constexpr Duration load_time_max = Duration::seconds(3600);
 
-// These limits apply in load lines, too.
 inline constexpr std::int64_t rate_max = 100'000;
 inline constexpr std::int64_t record_bytes_max = 10'000'000;
 inline constexpr std::int64_t poll_records_limit = 10'000;
@@ -36,6 +41,15 @@ std::vector<std::string> assignors_of(const MemberLoad& member);
 // schemas or streams.
 bool is_plain(const LoadSpec& load);
 
+// Returns the first words of the options that may follow those which the load has so far.
+std::vector<std::string> option_words(LoadSpec load);
+
+// Takes one option of a load line. above: the lines before this one.
+Expected<void, InputError> take_option(TokenReader& line, const Scenario& above, LoadSpec& load);
+
+// Prints the options of a load line, each after a blank.
+std::string print_options(LoadSpec load);
+
 // Returns the options of a plain load with their present values, such as {"acks", "all"},
 // {"rate", "5/s"} and {"work", "2s"}, without those of tuning.hpp. A value that is not set is
 // empty.
@@ -46,6 +60,12 @@ std::vector<std::string> option_keys(const LoadSpec& load);
 
 // Returns the values that an option of the load accepts, if these are a few words.
 std::vector<std::string> choices_of(const LoadSpec& load, const std::string& key);
+
+// nullptr if the load has no transactions.
+const TransactionOptions* transactions_of(const LoadSpec& load);
+
+// The name of the load, unless it has another id.
+std::string transactional_id_of(const LoadSpec& load);
 
 // Says why the load lacks an option that other loads of its kind have. It is empty for other keys.
 Wording reason_against(const LoadSpec& load, std::string_view key);

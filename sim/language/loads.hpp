@@ -43,11 +43,17 @@ struct TransactionOptions {
     bool keeps_epoch = false;  // client::EpochRenewal::never
 };
 
+enum class Acks : std::uint8_t { none, leader, all };
+
+constexpr auto spellings(Acks) {
+    return std::array{"0", "1", "all"};
+}
+
 struct ProduceLoad {
     std::int64_t rate_per_second = 100;  // 0: it sends only at `send` steps
     std::optional<Duration> every;       // the time between two records, in place of the rate
     std::int64_t size_bytes = 100;
-    std::string acks = "all";
+    Acks acks = Acks::all;
     bool is_idempotent = false;
     bool is_keyed = false;              // each record has its number as key
     std::string key;                    // one key for all records; empty: see is_keyed
@@ -82,13 +88,26 @@ struct ConsumeLoad {
     SchemaUse schema;
 };
 
+enum class MemberProtocol : std::uint8_t { classic, consumer, streams };
+
+constexpr auto spellings(MemberProtocol) {
+    return std::array{"classic", "consumer", "streams"};
+}
+
+// When a member commits: after or before it processes the records, or on a timer.
+enum class CommitMode : std::uint8_t { after, before, automatic, never };
+
+constexpr auto spellings(CommitMode) {
+    return std::array{"after", "before", "auto", "never"};
+}
+
 // An application in a consumer group: it polls, processes the records one by one, and commits.
 struct MemberLoad {
     std::string group;
-    std::string protocol = "classic";  // or "consumer", "streams"
-    std::string assignor;              // empty: the default of the protocol
-    std::string commit = "after";      // or "before" the processing, "auto", "never"
-    std::string from = "earliest";     // or "latest": auto.offset.reset
+    MemberProtocol protocol = MemberProtocol::classic;
+    std::string assignor;  // empty: the default of the protocol
+    CommitMode commit = CommitMode::after;
+    OffsetReset from = OffsetReset::earliest;
     std::int64_t poll_records_max = 10;
     Duration work;                                       // for each record
     Duration session_timeout = Duration::seconds(45);    // classic only
@@ -105,7 +124,7 @@ struct MemberLoad {
     SchemaUse schema = {};
 
     // True if the offsets are a part of the transactions that have its results.
-    bool commits_in_transactions() const { return !output.empty() && commit == "after"; }
+    bool commits_in_transactions() const { return !output.empty() && commit == CommitMode::after; }
 };
 
 // Creates topics during the run: a1-0, a1-1, …, each requested once.

@@ -3,15 +3,13 @@
 #include "core/base/overloaded.hpp"
 #include "core/config/settings/tiered_storage.hpp"
 #include "sim/faults/duration_text.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/chaos_parser.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
 #include "sim/language/parser/guest_parser.hpp"
-#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/property_parser.hpp"
 #include "sim/language/parser/security_parser.hpp"
 #include "sim/language/parser/token_reader.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
-#include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/parser/workshop_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 
@@ -23,10 +21,6 @@
 
 namespace glasslog::sim {
 namespace {
-
-std::string print_list(const char* word, const std::vector<std::string>& texts) {
-    return texts.empty() ? "" : fmt::format(" {} \"{}\"", word, fmt::join(texts, "\", \""));
-}
 
 std::string print_range(const Latency& latency) {
     const bool is_single = latency.low == latency.high;
@@ -60,49 +54,23 @@ std::string print_header(const Scenario& s) {
     return out + fmt::format("model    {}      seed {}\n\n", s.model, s.seed);
 }
 
-std::string print_producer(const std::string& topic, const ProduceLoad& p) {
-    std::string out = fmt::format("produce {} rate {}/s size {} acks={} linger {}",
-                                  topic,
-                                  p.rate_per_second,
-                                  p.size_bytes,
-                                  p.acks,
-                                  duration_text(p.linger));
-    if (p.every) out += " every " + duration_text(*p.every);
-    if (p.is_idempotent) out += " idempotent";
-    if (p.is_keyed) out += " keyed";
-    if (!p.key.empty()) out += " key " + p.key;
-    if (p.key_count > 0) out += fmt::format(" keys {}", p.key_count);
-    out += print_list("keys", p.keys) + print_list("values", p.values);
-    if (p.delete_every > 0) out += fmt::format(" delete-every {}", p.delete_every);
-    if (p.in_flight_count > 0) out += fmt::format(" in-flight {}", p.in_flight_count);
-    if (p.starts_later) out += " later";
-    if (p.count) out += fmt::format(" count {}", *p.count);
-    if (p.request_timeout != ProduceLoad().request_timeout)
-        out += " request-timeout " + duration_text(p.request_timeout);
-    if (p.delivery_timeout != ProduceLoad().delivery_timeout)
-        out += " delivery-timeout " + duration_text(p.delivery_timeout);
-    if (p.transaction_records > 0) out += fmt::format(" transaction {}", p.transaction_records);
-    return out + print_transaction_options(p.transactions) + print_schema_use("fields", p.schema);
-}
-
 std::string print_work(const LoadSpec& load) {
     return std::visit(
         overloaded{
-            [&](const ProduceLoad& p) { return print_producer(load.topic, p); },
-            [&](const ConsumeLoad& c) {
-                std::string out = fmt::format("consume {}{}{}",
-                                              load.topic,
-                                              c.is_repeating ? " forgetful" : "",
-                                              c.is_read_committed ? " read-committed" : "");
-                if (c.request_timeout != ConsumeLoad().request_timeout)
-                    out += " request-timeout " + duration_text(c.request_timeout);
-                return out + print_schema_use("needs", c.schema);
-            },
+            [&](const ProduceLoad&) { return "produce " + load.topic + print_options(load); },
+            [&](const ConsumeLoad&) { return "consume " + load.topic + print_options(load); },
             [&](const MemberLoad& m) {
-                return fmt::format("consume {} group {}", load.topic, print_member_load(m));
+                return fmt::format("consume {} group {} protocol {}{}",
+                                   load.topic,
+                                   m.group,
+                                   trace::spelling(m.protocol),
+                                   print_options(load));
             },
             [&](const WorkerLoad& w) {
-                return fmt::format("consume {} share {}", load.topic, print_worker_load(w));
+                return fmt::format("consume {} share {}{}",
+                                   load.topic,
+                                   w.group,
+                                   print_options(load));
             },
             [](const TopicsLoad& t) {
                 std::string out =

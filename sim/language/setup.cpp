@@ -134,7 +134,8 @@ bool may_share_group(const LoadSpec& one, const LoadSpec& other) {
     const auto* const first = std::get_if<MemberLoad>(&one.work);
     const auto* const second = std::get_if<MemberLoad>(&other.work);
     if (first == nullptr || second == nullptr) return first == second;
-    return (first->protocol == "streams") == (second->protocol == "streams");
+    return (first->protocol == MemberProtocol::streams) ==
+           (second->protocol == MemberProtocol::streams);
 }
 
 // Returns the topics and loads that a load names. An empty name stands for an option without one.
@@ -168,7 +169,7 @@ Conflict step_conflict(const Scenario& setup, const AddLoadStep& step) {
     if (group.empty()) return std::nullopt;
     if (auto conflict = removed_group(setup, group))
         return Wording(tr_later("%1 for good; delete-group lets members return"), {*conflict});
-    if (setup.is_zookeeper_mode && member != nullptr && member->protocol != "classic")
+    if (setup.is_zookeeper_mode && member != nullptr && member->protocol != MemberProtocol::classic)
         return phrase("ZooKeeper mode has only the classic protocol");
     const bool is_of_other_kind = std::ranges::any_of(setup.loads, [&](const LoadSpec& other) {
         return group_of_load(other) == group && !may_share_group(load, other);
@@ -516,7 +517,7 @@ bool is_dynamic_setting(const SetBrokerStep& step, const std::string& key) {
 // The coordinator would refuse the member, and every property about its group would hold.
 std::optional<Wording> session_conflict(const Scenario& setup, const LoadSpec& load) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
-    if (member == nullptr || member->protocol != "classic" || setup.brokers.empty())
+    if (member == nullptr || member->protocol != MemberProtocol::classic || setup.brokers.empty())
         return std::nullopt;
     const broker::Properties file = server_properties(setup, setup.brokers.front());
     const Duration low = config::value_in(file, settings::group_min_session_timeout);

@@ -2,7 +2,7 @@
 
 #include "core/base/overloaded.hpp"
 #include "core/config/settings/replication.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/language/server_properties.hpp"
 

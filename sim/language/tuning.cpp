@@ -130,11 +130,11 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
         case Audience::writers:
             return is_producer || is_model ||
                    (member != nullptr &&
-                    (!member->output.empty() || member->protocol == "streams"));
+                    (!member->output.empty() || member->protocol == MemberProtocol::streams));
         case Audience::fetchers:
             return is_fetcher || is_model;
         case Audience::subscribers:
-            return member != nullptr && member->protocol != "streams";
+            return member != nullptr && member->protocol != MemberProtocol::streams;
         case Audience::applications:
             return is_producer || is_fetcher || std::holds_alternative<WorkerLoad>(load.work);
     }

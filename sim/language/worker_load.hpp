@@ -5,17 +5,25 @@
 #include "core/base/time.hpp"
 #include "sim/language/ecosystem_loads.hpp"
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 namespace glasslog::sim {
 
+// auto.offset.reset, or share.auto.offset.reset
+enum class OffsetReset : std::uint8_t { earliest, latest };
+
+constexpr auto spellings(OffsetReset) {
+    return std::array{"earliest", "latest"};
+}
+
 // An application in a share group: it polls, works on the records one by one, and acknowledges
 // each. It releases the records on which its work fails.
 struct WorkerLoad {
     std::string group;
-    std::string from = "earliest";  // or "latest": share.auto.offset.reset
+    OffsetReset from = OffsetReset::earliest;
     std::int64_t poll_records_max = 1;
     Duration work;                       // for each record
     std::optional<std::int64_t> poison;  // the offset at which the work always fails

@@ -112,10 +112,10 @@ std::int64_t source_partition_count(const GroupRecord& group, const std::string&
 }
 
 bool can_share_group(const ApplicationView& a, const ApplicationView& b, bool may_migrate) {
-    if (a.protocol == "streams" || b.protocol == "streams")
+    if (a.protocol == MemberProtocol::streams || b.protocol == MemberProtocol::streams)
         return a.protocol == b.protocol && a.topic == b.topic;
     if (a.protocol != b.protocol) return may_migrate;
-    return a.protocol != "classic" || a.assignor == b.assignor;
+    return a.protocol != MemberProtocol::classic || a.assignor == b.assignor;
 }
 
 std::string excuse_for_bypass(Bypass bypass, const GroupInput& input) {

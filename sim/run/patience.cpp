@@ -2,7 +2,7 @@
 
 #include "core/config/settings/replication.hpp"
 #include "core/config/settings/tiered_storage.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/world/sim_store.hpp"
@@ -92,7 +92,7 @@ void add_times(const LoadSpec& load, const GroupLimits& limits, ClientTimes& tim
     } else if (const auto* const member = std::get_if<MemberLoad>(&load.work)) {
         raise_to(times.request, member->request_timeout + member->fetch_wait_max);
         raise_to(times.session,
-                 member->protocol == "classic"
+                 member->protocol == MemberProtocol::classic
                      ? member->session_timeout + member->heartbeat_interval
                      : limits.session_timeout);
         pause = member->work;

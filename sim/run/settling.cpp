@@ -5,8 +5,8 @@
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/faults/fault_kind.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/guest_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/run/guest_ending.hpp"
 #include "sim/workloads/workload.hpp"
@@ -547,7 +547,7 @@ void Settling::resume_producers() {
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (!registry_of(load).empty() || !obstacle_of(load).empty()) continue;
         const auto* const work = std::get_if<ProduceLoad>(&load.work);
-        const bool is_due = work != nullptr && work->acks != "0";
+        const bool is_due = work != nullptr && work->acks != Acks::none;
         if (is_due) producers.push_back(load.client);
         if (is_due || cluster_.waits_for_topics(load.client))
             world_.restart(*world_.find_node(load.client));

@@ -2,7 +2,7 @@
 
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
-#include "sim/language/parser/member_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/workloads/tuned.hpp"
 
 #include <utility>
@@ -39,7 +39,7 @@ client::GroupConfig member_config(const LoadSpec& spec) {
     client::GroupConfig config;
     config.group_id = load.group;
     if (load.is_static) config.instance_id = spec.client;
-    if (load.protocol == "classic") {
+    if (load.protocol == MemberProtocol::classic) {
         config.assignors = {classic_assignor(load.assignor)};
     } else {
         config.protocol = client::GroupProtocol::consumer;
@@ -52,8 +52,9 @@ client::GroupConfig member_config(const LoadSpec& spec) {
     if (load.is_read_committed || !load.output.empty())
         config.fetching.isolation = client::Isolation::read_committed;
     config.auto_commit_interval.reset();
-    if (load.commit == "auto") config.auto_commit_interval = member_auto_commit_interval;
-    if (load.from == "latest") config.fetching.out_of_range = client::OutOfRange::latest;
+    if (load.commit == CommitMode::automatic)
+        config.auto_commit_interval = member_auto_commit_interval;
+    if (load.from == OffsetReset::latest) config.fetching.out_of_range = client::OutOfRange::latest;
     tune(spec.tuning, config.fetching);
     return config;
 }
@@ -183,7 +184,7 @@ void MemberProgram::receive(const std::vector<client::ConsumedRecord>& records) 
         uncommitted_[record.partition] = record.offset + 1;
         unprocessed_.push_back(record);
     }
-    if (load_.commit != "before") return process_next();
+    if (load_.commit != CommitMode::before) return process_next();
     commit([this](bool is_committed) {
         if (!is_committed) unprocessed_.clear();  // another member may receive them again
         process_next();
@@ -195,7 +196,7 @@ bool MemberProgram::change(const MemberLoad& load) {
     load_.work = before.work = load.work;
     load_.poll_records_max = before.poll_records_max = load.poll_records_max;
     if (processing_since_) plan_processing();
-    return print_member_load(before) == print_member_load(load);
+    return print_options({.work = before}) == print_options({.work = load});
 }
 
 void MemberProgram::speed_up() {
@@ -206,7 +207,7 @@ void MemberProgram::speed_up() {
 
 // Records that were committed before their processing would be lost, so these are completed.
 void MemberProgram::hurry() {
-    is_hurried_ = load_.commit != "before";
+    is_hurried_ = load_.commit != CommitMode::before;
     if (is_hurried_ && processing_since_) process_next();
 }
 
@@ -241,7 +242,7 @@ void MemberProgram::process_next() {
     }
     if (unprocessed_.empty()) {
         if (!unwritten_.empty()) return write_results();
-        if (load_.commit != "after") return poll();
+        if (load_.commit != CommitMode::after) return poll();
         return commit([this](bool /*is_committed*/) { poll(); });
     }
     processing_since_ = runtime_.clock.now();
@@ -267,13 +268,13 @@ void MemberProgram::write_results() {
     const auto done = [this](TransactionOutcome outcome) {
         const bool is_written =
             outcome == TransactionOutcome::committed ||
-            (outcome == TransactionOutcome::in_doubt && load_.commit == "before");
+            (outcome == TransactionOutcome::in_doubt && load_.commit == CommitMode::before);
         if (!is_written && !stopped_ && may_write_) {
             timer_ = runtime_.executor.at(runtime_.clock.now() + member_backoff,
                                           [this] { write_results(); });
             return;
         }
-        if (!is_written && load_.commit != "before") give_back(unwritten_);
+        if (!is_written && load_.commit != CommitMode::before) give_back(unwritten_);
         unwritten_.clear();
         poll();
     };

@@ -6,7 +6,7 @@
 #include "core/protocol/api_list.hpp"
 #include "core/protocol/codec/codec.hpp"
 #include "core/protocol/frame.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/workloads/response_filter.hpp"
 
 #include <algorithm>
@@ -104,7 +104,7 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
         need(protocol::HeartbeatRequest::key, 3);
         need(protocol::OffsetCommitRequest::key, 7);
     }
-    const bool has_member_epoch = member != nullptr && member->protocol != "classic";
+    const bool has_member_epoch = member != nullptr && member->protocol != MemberProtocol::classic;
     if (has_member_epoch) need(protocol::OffsetCommitRequest::key, 9);
     // The newer kinds of groups assign partitions by the ids of their topics (KIP-516).
     if (has_member_epoch || std::holds_alternative<WorkerLoad>(load.work))

@@ -18,9 +18,9 @@ constexpr Duration insisting_backoff = Duration::milliseconds(100);
 client::ProducerConfig producer_config(const ProduceLoad& work) {
     client::ProducerConfig config;
     config.acks = client::Acks::all;
-    if (work.acks == "0") config.acks = client::Acks::none;
-    if (work.acks == "1") config.acks = client::Acks::leader;
-    const bool is_idempotent = work.is_idempotent && work.acks == "all";
+    if (work.acks == Acks::none) config.acks = client::Acks::none;
+    if (work.acks == Acks::leader) config.acks = client::Acks::leader;
+    const bool is_idempotent = work.is_idempotent && work.acks == Acks::all;
     config.idempotence = is_idempotent ? client::Idempotence::on : client::Idempotence::off;
     config.linger = work.linger;
     config.delivery_timeout = work.delivery_timeout;

@@ -4,7 +4,7 @@
 #include "core/trace/kinds/stage.hpp"
 #include "sim/history/schemas.hpp"
 #include "sim/history/values.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/workloads/workload.hpp"
 
 namespace glasslog::sim {

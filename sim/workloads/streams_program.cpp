@@ -205,7 +205,7 @@ void StreamsProgram::resume() {
         for (const client::TopicPartition& task : std::exchange(unpositioned_, {})) {
             // Kafka Streams reads its own topics from their start, whatever its setting is.
             client::Assignment assignment{task, client::Earliest()};
-            if (load_.from == "latest" && task.topic == source_.name)
+            if (load_.from == OffsetReset::latest && task.topic == source_.name)
                 assignment = {task, client::Latest()};
             const auto found = offsets->find(task);
             if (found != offsets->end())
@@ -339,7 +339,8 @@ void StreamsProgram::end_commit(const Expected<void, client::ClientError>& resul
 // Only the committed offsets tell whether a transaction without a response has taken effect.
 void StreamsProgram::rewind() {
     for (const client::ConsumedRecord& input : inputs_) {
-        if (load_.from == "latest") aborted_from_.try_emplace(input.partition, input.offset);
+        if (load_.from == OffsetReset::latest)
+            aborted_from_.try_emplace(input.partition, input.offset);
     }
     for (const auto& [task, next] : std::exchange(uncommitted_, {})) {
         consumer_.remove(task);

@@ -4,7 +4,7 @@
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/history/numbered_record.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/workloads/member_program.hpp"
 #include "sim/workloads/tuned.hpp"
 

@@ -26,7 +26,8 @@ WorkerProgram::WorkerProgram(const runtime::Runtime& runtime,
 // The start and the dead letters of a share group are settings of the group, not of its members.
 void WorkerProgram::start() {
     std::map<std::string, std::optional<std::string>> settings;
-    if (load_.from != "latest") settings["share.auto.offset.reset"] = load_.from;
+    if (load_.from != OffsetReset::latest)
+        settings["share.auto.offset.reset"] = trace::spelling(load_.from);
     if (!load_.dead_letters.empty()) {
         settings["errors.deadletterqueue.topic.name"] = load_.dead_letters;
         settings["errors.deadletterqueue.copy.record.enable"] = "true";

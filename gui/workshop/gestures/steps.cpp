@@ -45,7 +45,7 @@ std::string add_member_step(const std::string& topic,
                                    cluster.new_name({}, "consumer-", 1),
                                    topic,
                                    peer.group);
-    if (!is_classic) step += " protocol " + peer.protocol;
+    if (!is_classic) step += fmt::format(" protocol {}", trace::spelling(peer.protocol));
     if (!peer.assignor.empty()) step += " assignor " + peer.assignor;
     step += fmt::format(" {}", member_options);
     return is_classic ? fmt::format("{} {}", step, classic_member_options) : step;

@@ -62,7 +62,7 @@ void complete_producer(StageModel& model, const sim::LoadSpec& load, const Inven
     }
     const auto& work = std::get<sim::ProduceLoad>(load.work);
     for (const Acks acks : {Acks::none, Acks::leader, Acks::all}) {
-        if (work.acks == acks_word(acks)) producer->acks = acks;
+        if (trace::spelling(work.acks) == std::string_view(acks_word(acks))) producer->acks = acks;
     }
     producer->rate_per_second.reset();
     if (!work.every) producer->rate_per_second = int(work.rate_per_second);

@@ -378,7 +378,7 @@ private:
 
     Read<void> check_session(const TokenReader& line, const LoadSpec& load) const {
         const auto& member = std::get<MemberLoad>(load.work);
-        if (member.protocol == "streams" && scenario_.is_zookeeper_mode)
+        if (member.protocol == MemberProtocol::streams && scenario_.is_zookeeper_mode)
             return Unexpected{line.error_at(load.place,
                                             phrase("a streams group in ZooKeeper mode"),
                                             Wording::verbatim("protocol classic"),

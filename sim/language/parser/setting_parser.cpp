@@ -9,10 +9,7 @@
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/ecosystem_parser.hpp"
-#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/scenario_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
-#include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/parser/zookeeper_parser.hpp"
 #include "sim/language/setting_errors.hpp"
 #include "sim/language/setup.hpp"
@@ -27,54 +24,15 @@ namespace {
 
 constexpr Duration every_min = Duration::milliseconds(1);
 constexpr std::int64_t partitions_max = 1'000;
-constexpr std::int64_t key_count_max = 1'000'000;
-
-// Takes a rate such as "200/s".
-Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low) {
-    const Wording expected = phrase("a rate such as 200/s, at most %1/s", rate_max);
-    const std::optional<std::int64_t> rate = to_rate(line.peek().text);
-    if (!rate || *rate < low) return Unexpected{line.error(expected)};
-    TRY(line.take_word(expected));
-    return *rate;
-}
-
-Expected<std::vector<std::string>, InputError> take_list(TokenReader& line) {
-    std::vector<std::string> texts;
-    do {
-        texts.push_back(TRY(take_word_or_text(line)));
-    } while (line.skip(","));
-    return texts;
-}
-
-// Takes the rest of `keyed`, `key ana`, `keys 5` or `keys ana, bia`. The last of them wins.
-Expected<void, InputError> take_keys(TokenReader& line,
-                                     const std::string& word,
-                                     ProduceLoad& load) {
-    load.keys.clear();
-    load.key_count = 0;
-    if (word == "keyed") {
-        load.is_keyed = true;
-        load.key.clear();
-        return {};
-    }
-    if (word == "key") {
-        load.key = TRY(line.take_word(phrase("the key of all records")));
-        return {};
-    }
-    TokenReader ahead = line;
-    const bool is_number = ahead.take_count(INT64_MIN) && !ahead.skip(",");
-    if (is_number) load.key_count = TRY(line.take_count(1, key_count_max));
-    if (!is_number) load.keys = TRY(take_list(line));
-    return {};
-}
 
 Expected<void, InputError> check_producer(const TokenReader& line, const ProduceLoad& load) {
     const bool has_transactions = load.transaction_records > 0;
-    if ((load.is_idempotent || has_transactions) && load.acks != "all") {
-        return Unexpected{line.error_at(line.place(),
-                                        phrase("an idempotent producer with acks=%1", load.acks),
-                                        Wording::verbatim("acks=all"),
-                                        phrase("Kafka rejects this combination, too"))};
+    if ((load.is_idempotent || has_transactions) && load.acks != Acks::all) {
+        return Unexpected{
+            line.error_at(line.place(),
+                          phrase("an idempotent producer with acks=%1", trace::spelling(load.acks)),
+                          Wording::verbatim("acks=all"),
+                          phrase("Kafka rejects this combination, too"))};
     }
     if (const auto conflict = in_flight_conflict(load))
         return Unexpected{line.error_at(line.place(), *conflict, {}, {})};
@@ -163,9 +121,11 @@ Expected<void, InputError> take_work_on_topic(TokenReader& line,
                                               LoadSpec& load) {
     load.topic = TRY(take_topic_name(line, above));
     if (verb == "produce") {
-        load.work = TRY(take_produce_load(line, above));
+        load.work = ProduceLoad();
     } else if (verb == "consume" && line.skip("group")) {
-        load.work = TRY(take_member_load(line, above));
+        MemberLoad member{.group = TRY(line.take_word(phrase("the name of a group")))};
+        if (line.skip("protocol")) member.protocol = TRY(line.take_enum<MemberProtocol>());
+        load.work = std::move(member);
     } else if (verb == "consume" && line.skip("share")) {
         if (above.is_zookeeper_mode) {
             return Unexpected{line.error_at(load.place,
@@ -173,15 +133,25 @@ Expected<void, InputError> take_work_on_topic(TokenReader& line,
                                             Wording::verbatim("group"),
                                             phrase("only KRaft has share groups"))};
         }
-        load.work = TRY(take_worker_load(line, above));
+        load.work = WorkerLoad{.group = TRY(line.take_word(phrase("the name of a share group")))};
     } else if (verb == "consume") {
-        load.work = TRY(take_consume_load(line, above));
+        load.work = ConsumeLoad();
     } else if (verb == "pipeline") {
         load.work = PipelineLoad{TRY(take_every(line))};
     } else {
         load.work = ReassignLoad{TRY(take_every(line))};
     }
-    return {};
+    while (!line.is_at_end()) {
+        if (line.peek().text == "protocol" && std::holds_alternative<MemberLoad>(load.work)) {
+            return Unexpected{line.error_at(line.place(),
+                                            phrase("protocol after other options"),
+                                            phrase("protocol directly after the name of the group"),
+                                            phrase("the other options depend on it"))};
+        }
+        TRY(take_option(line, above, load));
+    }
+    const auto* const producer = std::get_if<ProduceLoad>(&load.work);
+    return producer == nullptr ? Expected<void, InputError>() : check_producer(line, *producer);
 }
 
 Expected<HogLoad, InputError> take_hog_load(TokenReader& line) {
@@ -359,86 +329,12 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
     return topic;
 }
 
-std::vector<std::string> producer_words() {
-    return {"rate",
-            "every",
-            "size",
-            "count",
-            "linger",
-            "acks=all",
-            "acks=1",
-            "acks=0",
-            "idempotent",
-            "keyed",
-            "key",
-            "keys",
-            "values",
-            "delete-every",
-            "in-flight",
-            "request-timeout",
-            "delivery-timeout",
-            "transaction",
-            "fields",
-            "later"};
-}
-
-std::vector<std::string> consumer_words() {
-    return {"needs", "forgetful", "read-committed", "request-timeout"};
-}
-
-Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above) {
-    std::vector<std::string> words = producer_words();
-    ProduceLoad load;
-    while (!line.is_at_end()) {
-        if (load.transaction_records == 0) TRY(reject_transaction_option(line, "transaction N"));
-        const std::string word = TRY(line.take_one_of(words));
-        if (word == "rate") load.rate_per_second = TRY(take_rate(line, 0));
-        if (word == "rate") load.every.reset();
-        if (word == "every") load.every = TRY(take_load_time(line, every_min));
-        if (word == "size") load.size_bytes = TRY(line.take_count(1, record_bytes_max));
-        if (word == "count") load.count = TRY(line.take_count(0));
-        if (word == "linger") load.linger = TRY(take_load_time(line));
-        if (word == "idempotent") load.is_idempotent = true;
-        if (word == "keyed" || word == "key" || word == "keys") TRY(take_keys(line, word, load));
-        if (word == "values") load.values = TRY(take_list(line));
-        if (word == "delete-every") load.delete_every = TRY(line.take_count(1));
-        if (word == "in-flight") load.in_flight_count = TRY(line.take_count(1, in_flight_limit));
-        if (word == "later") load.starts_later = true;
-        if (word == "fields") load.schema = TRY(take_schema_use(line, above));
-        if (word == "request-timeout") load.request_timeout = TRY(line.take_timeout());
-        if (word == "delivery-timeout") load.delivery_timeout = TRY(line.take_timeout());
-        if (word == "transaction") {
-            if (load.transaction_records == 0)
-                words.insert(words.end(), transaction_words().begin(), transaction_words().end());
-            load.transaction_records = TRY(line.take_count(1, 100'000));
-        }
-        TRY(take_transaction_option(line, word, load.transactions));
-        if (word.starts_with("acks=")) load.acks = word.substr(5);
-    }
-    TRY(check_producer(line, load));
-    return load;
-}
-
-Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above) {
-    ConsumeLoad load;
-    while (!line.is_at_end()) {
-        if (line.skip("forgetful")) {
-            load.is_repeating = true;
-        } else if (line.skip("read-committed")) {
-            load.is_read_committed = true;
-        } else if (line.skip("request-timeout")) {
-            load.request_timeout = TRY(line.take_timeout());
-        } else if (line.skip("needs")) {
-            load.schema = TRY(take_schema_use(line, above));
-        } else {
-            std::vector<std::string> words = consumer_words();
-            words.emplace_back("group");
-            return Unexpected{
-                line.error(phrase("group, needs, forgetful, read-committed or request-timeout"),
-                           words)};
-        }
-    }
-    return load;
+Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low) {
+    const Wording expected = phrase("a rate such as 200/s, at most %1/s", rate_max);
+    const std::optional<std::int64_t> rate = to_rate(line.peek().text);
+    if (!rate || *rate < low) return Unexpected{line.error(expected)};
+    TRY(line.take_word(expected));
+    return *rate;
 }
 
 Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line) {

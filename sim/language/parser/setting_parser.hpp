@@ -32,13 +32,10 @@ Expected<TopicSpec, InputError> take_topic_options(TokenReader& line,
                                                    std::string name,
                                                    const Scenario& above);
 
-// The first words of the options of these loads.
-std::vector<std::string> producer_words();
-std::vector<std::string> consumer_words();
+// Takes a rate such as "200/s".
+Expected<std::int64_t, InputError> take_rate(TokenReader& line, std::int64_t low);
 
-// The options of a load, up to the end of the line.
-Expected<ProduceLoad, InputError> take_produce_load(TokenReader& line, const Scenario& above);
-Expected<ConsumeLoad, InputError> take_consume_load(TokenReader& line, const Scenario& above);
+// The options of such a load, up to the end of the line.
 Expected<TopicsLoad, InputError> take_topics_load(TokenReader& line);
 
 // The error for a line that needs a part of the cluster, such as "ensemble", which is missing.

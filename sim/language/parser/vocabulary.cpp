@@ -1,8 +1,8 @@
 // The names that the steps and conditions of a scenario can use; declared in step_parser.hpp.
 
 #include "core/base/overloaded.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/parser/step_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
 
 #include <algorithm>
 

@@ -15,7 +15,7 @@
 #include "core/protocol/messages/tokens/expire_delegation_token.hpp"
 #include "core/protocol/messages/tokens/renew_delegation_token.hpp"
 #include "core/protocol/software.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/workloads/changes/change_queue.hpp"

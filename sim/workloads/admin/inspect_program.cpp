@@ -7,7 +7,7 @@
 #include "core/metadata/image/image.hpp"
 #include "core/protocol/api_list.hpp"
 #include "core/protocol/messages/partitions/special_timestamps.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 #include "sim/language/setup.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "core/coordinator/group/driver/service.hpp"
 #include "core/coordinator/share/machine/state_coordinator.hpp"
 #include "core/protocol/api_list.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
+#include "sim/language/load_options.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -24,8 +24,10 @@ DriftProgram::DriftProgram(const runtime::Runtime& runtime,
         const auto* const member = std::get_if<MemberLoad>(&other.work);
         Move enter = &DriftProgram::join;
         if (std::holds_alternative<WorkerLoad>(other.work)) enter = &DriftProgram::share_beat;
-        if (member && member->protocol == "consumer") enter = &DriftProgram::consumer_beat;
-        if (member && member->protocol == "streams") enter = &DriftProgram::streams_beat;
+        if (member && member->protocol == MemberProtocol::consumer)
+            enter = &DriftProgram::consumer_beat;
+        if (member && member->protocol == MemberProtocol::streams)
+            enter = &DriftProgram::streams_beat;
         if (!speaks(enter)) entries_.push_back(enter);
         uses_transactions_ |= transactions_of(other) != nullptr;
     }

@@ -406,7 +406,7 @@ TEST_F(GroupChecksTest, RetentionExcusesASkipOnlyIfItCameFirst) {
 }
 
 TEST_F(GroupChecksTest, LatestIsNoExcuseForAMemberWithAPosition) {
-    declare({.group = "g", .from = "latest"});
+    declare({.group = "g", .from = OffsetReset::latest});
 
     process(a_, {9});
     checks_.check_convergence();
@@ -415,7 +415,7 @@ TEST_F(GroupChecksTest, LatestIsNoExcuseForAMemberWithAPosition) {
 }
 
 TEST_F(GroupChecksTest, AWriterMayCommitTheLogEndOnlyIfItsOffsetWasDeleted) {
-    declare({.group = "g", .from = "latest", .output = "results"});
+    declare({.group = "g", .from = OffsetReset::latest, .output = "results"});
     fate().log_start = Offset(7);
     commit_with_response(Offset(10));
     process(a_, {10});
@@ -552,7 +552,7 @@ TEST_F(GroupChecksTest, AResetOfTheOffsetsDoesNotExcuseTheirDeletion) {
 }
 
 TEST_F(GroupChecksTest, AMemberMayWaitAtTheEndOfTheLogOnlyIfItsOffsetWasLost) {
-    declare({.group = "g", .from = "latest"});
+    declare({.group = "g", .from = OffsetReset::latest});
     see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(9)});
     see(old_, kinds::LeaderChanged{"t", zero_, old_, LeaderEpoch(0)});
     load_at(new_, LeaderEpoch(1));

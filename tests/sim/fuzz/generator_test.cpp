@@ -10,10 +10,7 @@
 #include "sim/language/event_words.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/guest_parser.hpp"
-#include "sim/language/parser/member_parser.hpp"
 #include "sim/language/parser/setting_parser.hpp"
-#include "sim/language/parser/transaction_parser.hpp"
-#include "sim/language/parser/worker_parser.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
 #include "sim/search/shrink.hpp"
@@ -287,17 +284,16 @@ TEST(GeneratorTest, WritesEveryWordOfALoadLineOrSaysWhyNot) {
             lines[load.work.index()] += print(load) + " ";
     }
 
-    const auto expect_words = [&](decltype(LoadSpec::work) work, const auto& words) {
+    const auto expect_words = [&](const decltype(LoadSpec::work)& work) {
         const std::string& text = lines[work.index()];
-        for (const std::string& word : words)
+        for (const std::string& word : option_words({.work = work}))
             EXPECT_NE(text.find(" " + word + " ") != text.npos, reasons.contains(word)) << word;
     };
-    expect_words(ProduceLoad(), producer_words());
-    expect_words(ProduceLoad(), transaction_words());
-    expect_words(ConsumeLoad(), consumer_words());
-    expect_words(MemberLoad(), member_words({}));
-    expect_words(MemberLoad(), member_words({.protocol = "streams"}));
-    expect_words(WorkerLoad(), worker_words());
+    expect_words(ProduceLoad{.transaction_records = 1});
+    expect_words(ConsumeLoad());
+    expect_words(MemberLoad());
+    expect_words(MemberLoad{.protocol = MemberProtocol::streams});
+    expect_words(WorkerLoad());
 }
 
 TEST(FeatureTest, TheRowsAreInOrderAndNameRealEvents) {
