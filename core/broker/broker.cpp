@@ -26,7 +26,6 @@
 #include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
-#include "core/zookeeper_mode/znodes.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -165,7 +164,6 @@ private:
         storage::OpenDirectory how = how_to_open(config_, cluster_id, random());
         if (rules_.storage.integrity == storage::IntegrityRule::trusts_disk)
             how.writers = storage::Writers::unchecked;
-        if (how.format) drawn_directory_id_ = how.format->directory_id;
         directories_.open(how,
                           gate_.wrap([this](Expected<storage::OpenedDirectory, IoError> opened) {
                               if (!opened) return fail(std::move(opened).error());
@@ -414,12 +412,8 @@ private:
         open_controller_clients(zookeeper_->epoch());
         const protocol::BrokerRegistrationRequest advertised = registration();
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
-        // The second condition covers a directory whose first start ended before it registered.
-        const bool is_new = opened_->meta.directory_id == drawn_directory_id_ ||
-                            opened_->clean_shutdown == no_broker_epoch;
-        self.previous_epoch = is_new && opened_->partitions.empty()
-                                  ? zookeeper::kafka::epoch_of_new_directory
-                                  : advertised.previous_broker_epoch;
+        self.previous_epoch = advertised.previous_broker_epoch;
+        self.log_directories = advertised.log_dirs;
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
         zookeeper::kafka::TopicIds on_disk;
@@ -727,7 +721,6 @@ private:
     std::unique_ptr<ControllerRegistrar>
         // Only a controller with listeners has this.
         controller_registrar_;
-    Uuid drawn_directory_id_;               // a directory with this id was formatted by this start
     Uuid incarnation_;                      // set before any reactor opens its logs
     std::unique_ptr<Registrar> registrar_;  // only a broker has this
     std::unique_ptr<ProducerIds> producer_ids_;

@@ -253,12 +253,10 @@ void ActiveController::execute(Plan plan) {
 void ActiveController::add_trusted_epochs(std::vector<Write>& writes) {
     // A broker that is down stays, so that its return shows whether its directory is an old copy.
     constexpr std::size_t absent_count_max = 2'000;
-    BrokerEpochs epochs;
-    if (trusted_epochs_.size() < absent_count_max) epochs = trusted_epochs_;
-    image()->brokers.for_each(
-        [&](NodeId id, const metadata::BrokerPtr& broker) { epochs[id] = broker->epoch; });
-    if (std::exchange(trusted_epochs_, epochs) != epochs)
-        writes.push_back({{set_data(paths::trusted_epochs, broker_epochs_text(epochs))}});
+    KnownBrokers known = live_;
+    if (trusted_.size() < absent_count_max) known.insert(trusted_.begin(), trusted_.end());
+    if (std::exchange(trusted_, known) != known)
+        writes.push_back({{set_data(paths::trusted_epochs, known_brokers_text(known))}});
 }
 
 void ActiveController::written(const Plan& plan) {

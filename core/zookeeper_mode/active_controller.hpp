@@ -106,9 +106,10 @@ private:
     std::set<Uuid> deleting_;  // they stay in the image until all replicas are deleted
     std::set<std::string> unreadable_topics_;
     std::map<NodeId, BrokerEpoch> shutting_down_;
-    BrokerEpochs trusted_epochs_;  // as in the znode /brokers
-    std::set<NodeId> emptied_;     // those of doubted_ that have just returned with a new directory
-    std::set<NodeId> doubted_;     // live brokers that may have lost records before they registered
+    KnownBrokers trusted_;      // as in the znode /brokers
+    KnownBrokers live_;         // as they are registered now
+    std::set<NodeId> emptied_;  // those that have just returned without any former directory
+    std::set<NodeId> doubted_;  // live brokers that may have lost records before they registered
     bool has_producer_ids_ = false;
 
     bool is_busy_ = false;

@@ -133,7 +133,7 @@ void read_cluster(BrokerSession& session, TopicIds earlier, ClusterDone done) {
         StoredCluster cluster;
         if (replies[1].error == Error::ok)
             cluster.next_producer_id = parse_producer_ids(replies[1].data);
-        cluster.trusted_epochs = parse_broker_epochs(replies[3].data);
+        cluster.trusted = parse_known_brokers(replies[3].data);
         const std::vector<std::string>& names = replies[2].names;
         auto read = [&session,
                      names,

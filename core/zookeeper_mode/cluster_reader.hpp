@@ -16,7 +16,7 @@ using LiveBrokers = std::map<NodeId, metadata::Broker>;
 
 struct StoredCluster {
     LiveBrokers brokers;
-    BrokerEpochs trusted_epochs;
+    KnownBrokers trusted;
     std::vector<metadata::Topic> topics;  // a partition without a state has the leader epoch -1
     std::map<metadata::PartitionRef, Zxid> written_at;  // when each state was written
     std::vector<Request> id_repairs;                    // put omitted ids into the znodes of topics

@@ -55,6 +55,16 @@ metadata::Request admin_request(const std::string& path, const Buffer& data) {
 
 // ------------------------------------------------------------------------------------- fail-over
 
+namespace {
+
+// True if none of the broker's former log directories is left.
+bool has_lost_directories(const KnownBroker& before, const KnownBroker& now) {
+    return !before.directories.empty() && !now.directories.empty() &&
+           std::ranges::find_first_of(now.directories, before.directories) == now.directories.end();
+}
+
+}  // namespace
+
 void ActiveController::load() {
     fired_ = {paths::deletions, paths::reassignments, paths::elections};
     read_cluster(context_.session,
@@ -90,7 +100,7 @@ void ActiveController::take_cluster(StoredCluster cluster,
     ignore(decider_->begin(context_.runtime.clock.now()), "it only has the time for arm_timer()");
     arm_timer();
     replay(records_of(cluster));
-    trusted_epochs_ = std::move(cluster.trusted_epochs);
+    trusted_ = std::move(cluster.trusted);
     replay_brokers(cluster.brokers);
     links_.drop_all();
     have_brokers_changed_ = true;
@@ -130,9 +140,9 @@ void ActiveController::take_cluster(StoredCluster cluster,
     // and `restart-before-fail-over` check it.
     settle_all(std::move(plan), [&](const metadata::PartitionRef& which, NodeId id) {
         const BrokerEpoch epoch = image()->find_broker(id)->epoch;
-        const auto trusted = trusted_epochs_.find(id);
+        const auto trusted = trusted_.find(id);
         return epoch.value() > cluster.written_at.at(which).value() ||
-               (trusted != trusted_epochs_.end() && trusted->second != epoch);
+               (trusted != trusted_.end() && trusted->second.epoch != epoch);
     });
 }
 
@@ -189,6 +199,7 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         return !live.contains(one.first) || live.at(one.first).epoch != one.second;
     });
     emptied_.clear();
+    live_.clear();
     std::vector<metadata::Record> records;
     image()->brokers.for_each([&](NodeId id, const metadata::BrokerPtr& broker) {
         if (live.contains(id)) return;
@@ -198,17 +209,16 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
     });
     std::set<NodeId> restarted;
     for (const auto& [id, broker] : live) {
+        live_[id] = {broker.epoch, broker.log_directories};
         const metadata::Broker* const before = image()->find_broker(id);
         if (before != nullptr && before->epoch == broker.epoch) continue;
         if (before != nullptr) restarted.insert(id);
         // Kafka's brokers say nothing about their last shutdown, and are trusted as by Kafka.
-        const auto known = trusted_epochs_.find(id);
-        const BrokerEpoch needed = known == trusted_epochs_.end() ? BrokerEpoch(0) : known->second;
+        const auto known = trusted_.find(id);
+        const BrokerEpoch needed = known == trusted_.end() ? BrokerEpoch(0) : known->second.epoch;
         doubted_.erase(id);
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
-        // The znode of a broker's first registration says "new" for as long as its session lasts.
-        if (broker.previous_epoch == epoch_of_new_directory && known != trusted_epochs_.end() &&
-            known->second != broker.epoch) {
+        if (known != trusted_.end() && has_lost_directories(known->second, live_[id])) {
             emptied_.insert(id);
             log(trace::LogLevel::warning,
                 fmt::format(

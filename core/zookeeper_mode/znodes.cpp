@@ -46,6 +46,20 @@ std::string nodes_text(const Nodes& nodes) {
     return json_array(nodes, [](NodeId node) { return std::to_string(node.value()); });
 }
 
+std::string directories_text(const std::vector<Uuid>& ids) {
+    return json_array(ids, [](const Uuid& id) { return json_string(id.text()); });
+}
+
+std::vector<Uuid> directories_of(const JsonMembers& object, const std::string& key) {
+    const auto array = object.arrays_of_strings.find(key);
+    if (array == object.arrays_of_strings.end()) return {};
+    std::vector<Uuid> ids;
+    for (const std::string& text : array->second) {
+        if (const auto id = Uuid::parse(text)) ids.push_back(*id);
+    }
+    return ids;
+}
+
 // {"0":[1,2],"1":[0]}, without the partitions whose list is empty.
 std::string lists_text(const metadata::Topic& topic, Nodes metadata::PartitionState::* list) {
     JsonObject lists;
@@ -188,6 +202,8 @@ std::string broker_text(const metadata::Broker& broker, WallTime now) {
         .json("endpoints", json_array(endpoints));
     if (broker.rack) object.text("rack", *broker.rack);
     if (broker.previous_epoch) object.value("previous_epoch", *broker.previous_epoch);
+    if (!broker.log_directories.empty())
+        object.json("glasslog_directories", directories_text(broker.log_directories));
     return object.value("jmx_port", -1)
         .value("port", has_plain ? plain->port : -1)
         .json("host", has_plain ? json_string(plain->host) : "null")
@@ -213,6 +229,7 @@ std::optional<metadata::Broker> parse_broker(NodeId id, const Reply& znode) {
     if (members.strings.contains("rack")) broker.rack = members.strings["rack"];
     if (const auto epoch = members.integer("previous_epoch"))
         broker.previous_epoch = BrokerEpoch(*epoch);
+    broker.log_directories = directories_of(members, "glasslog_directories");
     if (broker.endpoints.empty()) return std::nullopt;
     return broker;
 }
@@ -301,21 +318,25 @@ std::optional<StateZnode> parse_state(const Buffer& data) {
     return state;
 }
 
-std::string broker_epochs_text(const BrokerEpochs& epochs) {
+std::string known_brokers_text(const KnownBrokers& brokers) {
     JsonObject object;
-    for (const auto& [broker, epoch] : epochs)
-        object.value(std::to_string(broker.value()), epoch);
+    for (const auto& [id, broker] : brokers) {
+        object.value(std::to_string(id.value()), broker.epoch);
+        if (!broker.directories.empty())
+            object.json(fmt::format("{}.directories", id), directories_text(broker.directories));
+    }
     return object.done();
 }
 
-BrokerEpochs parse_broker_epochs(const Buffer& data) {
+KnownBrokers parse_known_brokers(const Buffer& data) {
     const JsonMembers members = members_of(data);
-    BrokerEpochs epochs;
-    for (const auto& [broker, epoch] : members.integers) {
-        if (const auto id = parse_digits<std::int32_t>(broker))
-            epochs.emplace(NodeId(*id), BrokerEpoch(epoch));
+    KnownBrokers brokers;
+    for (const auto& [key, epoch] : members.integers) {
+        if (const auto id = parse_digits<std::int32_t>(key))
+            brokers[NodeId(*id)] = {BrokerEpoch(epoch),
+                                    directories_of(members, key + ".directories")};
     }
-    return epochs;
+    return brokers;
 }
 
 std::string producer_ids_text(NodeId broker, ProducerId next) {

@@ -49,9 +49,6 @@ std::optional<std::string> parse_cluster_id(const Buffer& data);
 
 std::string controller_text(NodeId id, WallTime now);
 
-// The Broker::previous_epoch of a broker whose log directories have never had a replica.
-inline constexpr BrokerEpoch epoch_of_new_directory{-2};
-
 std::string broker_text(const metadata::Broker& broker, WallTime now);
 
 // The broker epoch is the czxid of the znode.
@@ -98,12 +95,19 @@ std::optional<StateZnode> parse_state(const Buffer& data);
 
 // The data of /brokers, which Kafka leaves empty: the last registration of each broker that the
 // controller knew when it last wrote the state of a partition.
-using BrokerEpochs = std::map<NodeId, BrokerEpoch>;
+struct KnownBroker {
+    BrokerEpoch epoch;
+    std::vector<Uuid> directories = {};  // Kafka's brokers name none
 
-std::string broker_epochs_text(const BrokerEpochs& epochs);
+    friend bool operator==(const KnownBroker&, const KnownBroker&) = default;
+};
+
+using KnownBrokers = std::map<NodeId, KnownBroker>;
+
+std::string known_brokers_text(const KnownBrokers& brokers);
 
 // Skips invalid entries.
-BrokerEpochs parse_broker_epochs(const Buffer& data);
+KnownBrokers parse_known_brokers(const Buffer& data);
 
 // The block ends before `next`.
 std::string producer_ids_text(NodeId broker, ProducerId next);

@@ -24,9 +24,9 @@ constexpr std::string_view states_path = "/brokers/topics/";
 
 // True if the state of a partition has a leader, and the broker in its ISR.
 bool trusts_broker(const std::string& state, NodeId broker) {
-    const std::size_t begin = state.find('[');
+    const std::size_t begin = state.find('[', state.find("\"isr\""));
     if (begin == std::string::npos || field_of(state, "leader") < 0) return false;
-    const std::string isr = "," + state.substr(begin + 1, state.find(']') - begin - 1) + ",";
+    const std::string isr = "," + state.substr(begin + 1, state.find(']', begin) - begin - 1) + ",";
     return isr.find(fmt::format(",{},", broker)) != std::string::npos;
 }
 

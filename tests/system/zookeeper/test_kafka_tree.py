@@ -145,6 +145,7 @@ def comparable(znode, has_security):
     if data and data.startswith("{"):
         data = json.loads(VARYING.sub("0", data))
         data.pop("previous_epoch", None)  # only Glasslog's brokers show how they have stopped
+        data.pop("glasslog_directories", None)
     kept = {"data": data, "acl": znode["acl"], "is_ephemeral": bool(stat["ephemeralOwner"]),
             **{name: stat[name] for name in ("version", "cversion", "aversion")}}
     # The broker assigns the replicas of this topic at random, and its leaders follow from them.
