@@ -17,14 +17,22 @@ namespace {
 
 using valijson::adapters::NlohmannJsonAdapter;
 
-// valijson compares numbers as doubles, and reads every integer as a signed one of 64 bits.
+// A number with which a schema compares values.
+struct Limit {
+    Json number;
+    bool is_divisor = false;
+};
+
 bool is_beyond_int64(const Json& number) {
     return number.is_number_unsigned() && number.get<std::uint64_t>() > INT64_MAX;
 }
 
-// Appends the numbers with which a schema can compare a value, and makes valijson read them
-// rightly.
-void collect_limits(Json& schema, std::vector<Json>& limits, bool is_limit = false) {
+bool is_int64(const Json& number) {
+    return number.is_number_integer() && !is_beyond_int64(number);
+}
+
+// Appends the limits of a schema. valijson would read one beyond int64 as a negative number.
+void collect_limits(Json& schema, std::vector<Limit>& limits, const std::string& keyword = {}) {
     constexpr std::array keywords{"minimum",
                                   "maximum",
                                   "exclusiveMinimum",
@@ -32,29 +40,44 @@ void collect_limits(Json& schema, std::vector<Json>& limits, bool is_limit = fal
                                   "multipleOf",
                                   "const",
                                   "enum"};
-    if (is_limit && schema.is_number()) limits.push_back(schema);
-    if (is_beyond_int64(schema)) schema = schema.get<double>();
-    if (!schema.is_structured()) return;
-    for (auto& item : schema.items())
-        collect_limits(item.value(),
-                       limits,
-                       is_limit || std::ranges::count(keywords, item.key()) > 0);
+    if (schema.is_structured()) {
+        for (auto& item : schema.items()) {
+            const bool is_keyword = std::ranges::count(keywords, item.key()) > 0;
+            const bool is_constant = keyword == "const" || keyword == "enum";
+            collect_limits(item.value(),
+                           limits,
+                           is_constant  ? keyword
+                           : is_keyword ? item.key()
+                                        : "");
+        }
+    } else if (!keyword.empty() && schema.is_number()) {
+        limits.push_back({schema, keyword == "multipleOf"});
+        if (is_beyond_int64(schema)) schema = schema.get<double>();
+    }
 }
 
-// Returns an integer of the value that valijson could compare wrongly with one of the limits.
-const Json* find_incomparable(const Json& value, const std::vector<Json>& limits) {
-    constexpr double exact_max = 0x1p53;
+// valijson compares doubles, and gets INT64_MAX in place of a larger integer.
+bool may_be_misjudged(const Json& value, const Limit& limit) {
+    const auto number = value.get<double>();
+    const auto bound = limit.number.get<double>();
+    const bool are_int64 = is_int64(value) && is_int64(limit.number);
+    if (limit.is_divisor) return !are_int64;
+    if (is_beyond_int64(value)) return 0x1p63 <= bound && bound <= number;
+    return bound == number && !(are_int64 && limit.number == value);
+}
+
+// Prepares a value for valijson, or refuses a number that is too long to be judged exactly.
+Result<void> fit_numbers(Json& value, const std::vector<Limit>& limits) {
     if (value.is_structured()) {
-        for (const Json& inner : value) {
-            if (const Json* const found = find_incomparable(inner, limits)) return found;
-        }
+        for (Json& inner : value)
+            TRY(fit_numbers(inner, limits));
     }
-    if (!value.is_number_integer() || std::abs(value.get<double>()) < exact_max) return nullptr;
-    const auto is_confused_with = [&](const Json& limit) {
-        const bool is_same = limit.is_number_integer() && limit == value;
-        return is_beyond_int64(value) || (limit.get<double>() == value.get<double>() && !is_same);
-    };
-    return std::ranges::any_of(limits, is_confused_with) ? &value : nullptr;
+    if (!value.is_number() || std::abs(value.get<double>()) < 0x1p53) return {};
+    if (std::ranges::any_of(limits, [&](const Limit& one) { return may_be_misjudged(value, one); }))
+        return invalid("{} has too many digits to compare it with the schema's limits",
+                       value.dump());
+    if (is_beyond_int64(value)) value = INT64_MAX;
+    return {};
 }
 
 class JsonCodec final : public Codec {
@@ -75,12 +98,10 @@ public:
     }
 
     Result<std::string> encode(std::string_view json, const std::string&) override {
-        const Json value = TRY(parse_json(json));
+        Json value = TRY(parse_json(json));
         if (!limits_.empty()) {
-            const Json exact = TRY(parse_json(with_exact_integers(json)));
-            if (const Json* const number = find_incomparable(exact, limits_))
-                return invalid("{} has too many digits to compare it with the schema's limits",
-                               number->dump());
+            value = TRY(parse_json(with_exact_integers(json)));
+            TRY(fit_numbers(value, limits_));
         }
         valijson::ValidationResults results;
         if (validator_.validate(rules(), NlohmannJsonAdapter(value), &results))
@@ -109,7 +130,7 @@ private:
 
     Json schema_;
     std::map<std::string, Json> references_;
-    std::vector<Json> limits_;
+    std::vector<Limit> limits_;
     std::unique_ptr<valijson::Schema> rules_;
     valijson::Validator validator_;
 };

@@ -364,6 +364,15 @@ TEST(JsonCodecTest, NoIntegerPassesALimitByRounding) {
     EXPECT_THAT(encoded(with(R"("enum":[9007199254740992])"), "[9007199254740993]"),
                 StartsWith("error: "));
     EXPECT_THAT(encoded(with(R"("maximum":100)"), "[18446744073709551615]"), StartsWith("error: "));
+    for (const auto& [rule, json] :
+         {std::pair{R"("maximum":18446744073709551615)", "[18446744073709551616]"},
+          std::pair{R"("minimum":-9223372036854775808)", "[-9223372036854775809]"},
+          std::pair{R"("maximum":10000000000000000000)", "[12345678901234567890]"},
+          std::pair{R"("multipleOf":2)", "[9007199254740993.0]"},
+          std::pair{R"("multipleOf":2.0)", "[9007199254740993]"}})
+        EXPECT_THAT(encoded(with(rule), json), StartsWith("error: ")) << rule;
+    EXPECT_EQ(encoded(with(R"("type":"integer","minimum":0)"), "[12345678901234567890]"),
+              "[12345678901234567890]");
     EXPECT_EQ(encoded(near, "[9007199254740992]"), "[9007199254740992]");
     EXPECT_EQ(encoded(with(R"("minimum":0)"), "[9007199254740993]"), "[9007199254740993]");
     EXPECT_EQ(encoded(with(R"("maximum":18446744073709551615)"), "[7]"), "[7]");
