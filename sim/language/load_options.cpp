@@ -17,7 +17,7 @@ namespace {
 struct LoadOption {
     std::string key;
     OptionField field;
-    int place_in_set = 0;  // its position among the options of a `set` step; 0 if it is none
+    int place_in_set = 0;            // its position among the options of a `set` step, from 1 on
     bool is_always_printed = false;  // otherwise only if it differs from the default
     bool applies = true;
     bool has_equals_sign = false;  // it is written as one word, such as acks=all

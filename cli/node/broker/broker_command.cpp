@@ -17,7 +17,6 @@
 #include "cli/node/broker/trace_flusher.hpp"
 #include "cli/node/broker/trace_output.hpp"
 #include "cli/node/doctor/checks.hpp"
-#include "core/base/internal_topics.hpp"
 #include "core/broker/broker.hpp"
 #include "core/broker/config/node_options.hpp"
 #include "core/broker/reactor.hpp"
@@ -260,8 +259,7 @@ ExitCode serve(broker::Config config,
                std::optional<int> parent) {
     const NodeSecurity& security = setup.security;
     config.creating_logs_max = creating_logs_max(config);
-    os::KafkaGuard guard(fmt::format("{}/{}", config.log_directory, metadata_partition_name));
-    guard.place();
+    os::KafkaGuard guard(config.log_directory, is_in_container());
     std::vector<BrokerTrace*> traces;
     os::OsNode node(node_config(config, output, traces));
     os::HeapTrimmer trimmer(node.runtimes().front(), 16 << 20);

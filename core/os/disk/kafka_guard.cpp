@@ -1,5 +1,6 @@
 #include "core/os/disk/kafka_guard.hpp"
 
+#include "core/base/internal_topics.hpp"
 #include "core/os/os_node.hpp"
 
 #include <fmt/format.h>
@@ -11,12 +12,18 @@
 
 namespace glasslog::os {
 
-// A later process with the same id, as in a container, does not have this many files at its start.
-KafkaGuard::KafkaGuard(const std::string& metadata_log_folder)
-    : link_(fmt::format("{}/{}", metadata_log_folder, kafka_guard_name)) {
-    const Descriptor empty(::memfd_create("kafka-guard", MFD_CLOEXEC));
-    const auto number = static_cast<int>(std::min<std::size_t>(descriptors_max() - 1, 1'000));
-    target_ = Descriptor(::fcntl(empty.get(), F_DUPFD_CLOEXEC, number));
+// Every user can see the file `stat`. But in a container, the next process has the same id. There
+// the link leads to a descriptor with a higher number than Kafka has at its start.
+KafkaGuard::KafkaGuard(const std::string& log_directory, bool is_in_container)
+    : link_(fmt::format("{}/{}/{}", log_directory, metadata_partition_name, kafka_guard_name)),
+      target_(fmt::format("/proc/{}/stat", ::getpid())) {
+    if (is_in_container) {
+        const Descriptor empty(::memfd_create("kafka-guard", MFD_CLOEXEC));
+        const auto number = static_cast<int>(std::min<std::size_t>(descriptors_max() - 1, 1'000));
+        open_file_ = Descriptor(::fcntl(empty.get(), F_DUPFD_CLOEXEC, number));
+        target_ = fmt::format("/proc/{}/fd/{}", ::getpid(), open_file_.get());
+    }
+    place();
 }
 
 KafkaGuard::~KafkaGuard() {
@@ -26,8 +33,7 @@ KafkaGuard::~KafkaGuard() {
 void KafkaGuard::place() {
     if (is_placed_) return;
     ::unlink(link_.c_str());
-    const std::string target = fmt::format("/proc/{}/fd/{}", ::getpid(), target_.get());
-    is_placed_ = target_ && ::symlink(target.c_str(), link_.c_str()) == 0;
+    is_placed_ = ::symlink(target_.c_str(), link_.c_str()) == 0;
 }
 
 }  // namespace glasslog::os

@@ -4,8 +4,8 @@
 // a node keeps a link in that log's folder, with a name that Kafka takes for a producer snapshot.
 // Kafka cannot read an offset from the name, and exits before it has changed a file.
 //
-// The link leads to an open file of this process. After a crash it leads nowhere, and Kafka, which
-// skips such links, can use the directory. It also leads nowhere in another PID namespace.
+// The link leads to a file of this process in /proc. After a crash it leads nowhere, and Kafka,
+// which skips such links, can use the directory. It also leads nowhere in another PID namespace.
 
 #include "core/os/process.hpp"
 
@@ -19,7 +19,8 @@ inline constexpr std::string_view kafka_guard_name = "in-use-by-glasslog.snapsho
 
 class KafkaGuard {
 public:
-    explicit KafkaGuard(const std::string& metadata_log_folder);
+    // Calls place().
+    KafkaGuard(const std::string& log_directory, bool is_in_container);
     KafkaGuard(const KafkaGuard&) = delete;
     KafkaGuard& operator=(const KafkaGuard&) = delete;
     ~KafkaGuard();
@@ -29,7 +30,8 @@ public:
 
 private:
     std::string link_;
-    Descriptor target_;
+    std::string target_;
+    Descriptor open_file_;
     bool is_placed_ = false;
 };
 
