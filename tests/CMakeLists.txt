@@ -3,6 +3,8 @@ if(GLASSLOG_TEST_FLAGS)
     file(CONFIGURE OUTPUT test_headers.cpp CONTENT "")
     add_library(test_headers OBJECT ${CMAKE_CURRENT_BINARY_DIR}/test_headers.cpp)
     target_compile_options(test_headers PRIVATE ${GLASSLOG_TEST_FLAGS} $<$<BOOL:${GLASSLOG_GUI}>:-fPIC>)  # for Qt
+    # Without the time in the precompiled header, ccache can store the objects that use it.
+    target_compile_options(test_headers PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
     target_include_directories(test_headers PRIVATE ${PROJECT_SOURCE_DIR})
     target_link_libraries(test_headers PRIVATE GTest::gmock fmt::fmt glasslog_warnings)
     target_precompile_headers(test_headers PRIVATE <algorithm> <deque> <filesystem> <fstream> <functional> <map>

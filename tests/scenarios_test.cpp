@@ -200,8 +200,9 @@ TEST_P(ShrunkFailure, HoldsWithItsOwnSeed) {
     const RunReport own = run_scenario(scenario, scenario.seed);
 
     EXPECT_EQ(own.code, RunCode::holds) << report_text(own);
-    for (const std::uint64_t seed : support::chosen_seeds(default_seed_count())) {
-        const RunReport report = run_scenario(scenario, seed);
+    const bool explores = std::getenv("GLASSLOG_EXPLORE") != nullptr;
+    for (const std::uint64_t seed : support::chosen_seeds(explores ? default_seed_count() : 1)) {
+        const RunReport report = seed == scenario.seed ? own : run_scenario(scenario, seed);
         ASSERT_NE(report.code, RunCode::violated) << report_text(report);
         if (seed == 1) expect_recorded_hash(GetParam(), report);
     }
@@ -231,6 +232,8 @@ TEST_P(WrittenScenario, HasTheExpectedVerdictWithEverySeed) {
         if (!is_twin) continue;
         ASSERT_THAT(report.verdict, HasSubstr(expected_failure(GetParam()))) << seed;
     }
+    // The marks are written for the default seeds.
+    if (std::getenv("GLASSLOG_SEEDS") != nullptr) return;
     EXPECT_THAT(is_reached, testing::Each(testing::Pair(testing::_, true)));
 }
 

@@ -14,7 +14,7 @@ glasslog_test(cli_operations_test LABEL fast
     DEPENDS cli_node cli_client cli_up)
 glasslog_test(cli_up_test LABEL fast SOURCES up/plan_test.cpp up/status/status_test.cpp DEPENDS cli_node cli_client cli_up)
 add_executable(fake_node fake_node.cpp ${PROJECT_SOURCE_DIR}/tests/core/client/fake_controller.cpp)
-add_dependencies(release_tests glasslog fake_node)
+add_dependencies(system_test_programs glasslog fake_node)
 target_include_directories(fake_node PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(fake_node PRIVATE core_broker core_os glasslog_warnings)
 glasslog_test(stored_voters_test LABEL fast

@@ -1,6 +1,11 @@
 # Writes the snapshot that a test of the storage passes to Kafka's dump tool.
 add_executable(snapshot_sample snapshot_sample.cpp)
-add_dependencies(release_tests snapshot_sample)
+add_dependencies(system_test_programs snapshot_sample)
 target_include_directories(snapshot_sample PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_definitions(snapshot_sample PRIVATE GLASSLOG_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 target_link_libraries(snapshot_sample PRIVATE core_metadata core_raft core_os fmt::fmt glasslog_warnings)
+foreach(program determinism_test glasslog-gui glasslog-serde)
+    if(TARGET ${program})
+        add_dependencies(system_test_programs ${program})
+    endif()
+endforeach()

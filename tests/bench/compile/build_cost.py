@@ -1,19 +1,10 @@
 #!/usr/bin/env python3
-"""CPU time and peak memory of the compiler, for every object.
+"""CPU time and peak memory of the compiler, for every object of the demo: build_cost.py build/demo.
 
-As a compiler launcher it runs the compiler and appends one line to LOG:
-
-    cmake -DCMAKE_CXX_COMPILER_LAUNCHER="build_cost.py;run;LOG" ...
-
-Afterwards it prints the sum and the slowest objects:
-
-    build_cost.py report LOG [ROWS]
-
-and fails if the sum of the memory is above the budget:
-
-    build_cost.py check LOG
+The demo's build makes clang append them to cost.csv. This prints the sum and the slowest objects,
+and fails if the sum of the memory is above the budget.
 """
-import os
+import csv
 import subprocess
 import sys
 from pathlib import Path
@@ -24,22 +15,13 @@ from pathlib import Path
 BUDGET_MEBIBYTES = 21_000  # It keeps the demo near its time in tests/results/first-minutes.tsv.
 
 
-def measure(log, command):
-    """Runs a compiler, appends its CPU seconds, MiB and output to the log, and returns its exit code."""
-    _, status, used = os.wait4(subprocess.Popen(command).pid, 0)
-    output = command[command.index("-o") + 1]
-    with open(log, "a", encoding="utf-8") as out:
-        out.write(f"{used.ru_utime + used.ru_stime:.2f}\t{used.ru_maxrss // 1024}\t{output}\n")
-    return os.waitstatus_to_exitcode(status)
-
-
-def read(log):
-    """(CPU seconds, MiB) by the source of each object."""
-    objects = {}
-    for line in Path(log).read_text(encoding="utf-8").splitlines():
-        seconds, mebibytes, output = line.split("\t")
-        objects[source_of(output)] = (float(seconds), int(mebibytes))
-    return objects
+def read(build):
+    """(CPU seconds, MiB) by the source of each object that the build has now. The last line of one counts."""
+    targets = subprocess.check_output(["ninja", "-C", build, "-t", "targets", "all"], text=True)
+    current = {line.rpartition(": ")[0] for line in targets.splitlines() if ": CXX_COMPILER" in line}
+    with open(Path(build) / "cost.csv", encoding="utf-8") as log:
+        return {source_of(output): (int(microseconds) / 1e6, int(kibibytes) // 1024)
+                for _, output, microseconds, _, kibibytes in csv.reader(log) if output in current}
 
 
 def source_of(output):
@@ -54,8 +36,7 @@ def source_of(output):
     return folder + source.removesuffix(".o")
 
 
-def report(log, rows):
-    objects = read(log)
+def report(objects, rows=20):
     total = sum(seconds for seconds, _ in objects.values())
     print(f"{total / 60:.1f} CPU-minutes for {len(objects)} objects")
     print("\n  CPU s   MiB  slowest objects")
@@ -63,9 +44,9 @@ def report(log, rows):
         print(f"{seconds:7.1f} {mebibytes:5}  {source}")
 
 
-def check(log):
+def check(objects):
     """Prints the sum of the compilers' peak memory; 1 if it is above the budget."""
-    total = sum(mebibytes for _, mebibytes in read(log).values())
+    total = sum(mebibytes for _, mebibytes in objects.values())
     print(f"\n{total:,} MiB for all objects; the budget is {BUDGET_MEBIBYTES:,}")
     if total <= BUDGET_MEBIBYTES:
         return 0
@@ -73,17 +54,7 @@ def check(log):
     return 1
 
 
-def main(words):
-    if len(words) > 2 and words[0] == "run":
-        return measure(words[1], words[2:])
-    if len(words) in (2, 3) and words[0] == "report":
-        report(words[1], int(words[2]) if len(words) == 3 else 20)
-        return 0
-    if len(words) == 2 and words[0] == "check":
-        return check(words[1])
-    print(__doc__.strip(), file=sys.stderr)
-    return 0 if words in (["-h"], ["--help"]) else 2
-
-
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    measured = read(sys.argv[1])
+    report(measured)
+    sys.exit(check(measured))

@@ -22,10 +22,9 @@ ENVIRONMENTS = {
     "elsewhere": {"HOME": "/nowhere", "TZ": "Asia/Kathmandu", "LANG": "tr_TR.UTF-8",
                   "MALLOC_PERTURB_": "165", "LD_PRELOAD": "libstdc++.so.6 libc.so.6"},
     "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
-# Of these, only `headless` is from g++, which evaluates arguments in another order than clang.
-BUILDS = ("release", "wasm", "headless")
-# These are slow.
-SOAK_BUILDS = ("clang", "dev")
+# `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
+BUILDS = ("release", "wasm", "dev")
+SOAK_BUILDS = ("clang", "headless")
 
 
 class World(NamedTuple):

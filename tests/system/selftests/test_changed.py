@@ -1,0 +1,55 @@
+"""What `./run test --changed` chooses."""
+import runpy
+
+import pytest
+
+from harness.place import ROOT
+
+pytestmark = pytest.mark.quick
+
+CHANGED = runpy.run_path(str(ROOT / "tests/changed.py"))
+
+
+@pytest.fixture
+def chosen(programs):
+    rows = CHANGED["read_rows"]((ROOT / "cmake/rows.txt").read_text())
+    tests = CHANGED["read_programs"]((programs.build / "tests.tsv").read_text())
+
+    def choose(*paths):
+        targets, entries, system = CHANGED["choose"](paths, rows, tests).split("\n")
+        return set(targets.split()), set(filter(None, entries.split("|"))), set(system.split())
+    return choose
+
+
+def test_a_change_of_the_broker_runs_its_own_tests_and_the_scenarios(chosen):
+    targets, entries, _ = chosen("core/raft/machine/votes.cpp")
+
+    assert {"raft_test", "raft_driver_test", "scenarios_test", "tidy_test"} <= entries
+    assert entries <= targets
+    assert not {"gui_test", "compaction_test"} & entries
+
+
+def test_a_change_of_a_command_runs_no_scenario(chosen):
+    _, entries, system = chosen("cli/admin/topic/describe_text.cpp")
+
+    assert "cli_transcript_test" in entries and "scenarios_test" not in entries
+    assert "tests/system/cli" in system
+
+
+@pytest.mark.parametrize(("path", "entries", "system"), [
+    ("scenarios/lessons/acks.scenario", {"scenarios_test"}, set()),
+    ("tests/core/log/epoch_cache_test.cpp", {"epoch_cache_test", "tidy_test"}, set()),
+    ("tests/system/storage/test_locks.py", set(), {"tests/system/storage/test_locks.py"}),
+    ("tests/system/harness/cluster.py", set(), {"tests/system"}),
+    ("README.md", set(), {"tests/system/docs", "tests/system/cli/test_reference.py"}),
+    ("cmake/rows.txt", {".*"}, {"tests/system"})])
+def test_other_files(chosen, path, entries, system):
+    assert chosen(path)[1:] == (entries, system)
+
+
+def test_no_difference_runs_nothing(chosen):
+    assert chosen() == (set(), set(), set())
+
+
+def test_the_system_tests_of_each_folder_exist():
+    assert all((ROOT / path).is_dir() for pair in CHANGED["SYSTEM_TESTS"].items() for path in pair)
