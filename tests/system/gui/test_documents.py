@@ -5,15 +5,8 @@ from contextlib import contextmanager
 
 import pytest
 
+from harness.place import ROOT
 from harness.waiting import eventually
-
-# What version 1.0 has left in its settings.
-OLD_SETTINGS = "\n".join([
-    "[General]",
-    r'workshop="scenario \"Old shop\"\nstage replicas\ncluster brokers 1 controllers 1\n'
-    r'topic orders\nload shop produce orders rate 0/s\n\n'
-    r'branch at 2s send shop key \"ana\" value \"pão\"\nend at 2s\n"',
-    "workshop-draft=cluster half written"])
 
 
 class Home:
@@ -82,12 +75,12 @@ def test_a_script_for_the_workshop_begins_a_document_of_its_own(home):
 def test_the_cluster_that_version_1_has_stored_opens_whole(home):
     settings = home.path / ".config/glasslog/glasslog-gui.conf"
     settings.parent.mkdir(parents=True)
-    settings.write_text(OLD_SETTINGS)
+    settings.write_bytes((ROOT / "tests/golden/released/1.0/glasslog-gui.conf").read_bytes())
 
     home.visit("today")
 
-    text = home.documents()["old-shop"]
-    assert 'value "pão"' in text and "today" in text and "#| cluster half written" in text
+    text = home.documents()["my-cluster"]
+    assert "add broker b2" in text and 'value "pão"' in text and "today" in text and "#| cluster half written" in text
 
 
 @pytest.mark.quick
