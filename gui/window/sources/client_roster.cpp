@@ -20,6 +20,9 @@ namespace kinds = trace::kinds;
 constexpr std::size_t seats_max = 200;
 constexpr std::size_t roster_links_max = 10'000;
 
+// A search for a process reads the descriptors of all processes, so a crowd gets none.
+constexpr std::size_t searched_links_max = 500;
+
 // The assignment of a member comes from another node than its Fetch, so it can arrive later.
 constexpr Duration assignment_wait = Duration::milliseconds(900);
 
@@ -67,6 +70,9 @@ void ClientRoster::see(trace::Event event, std::vector<trace::Event>& out) {
     if (link != links_.end() && link->second.client_id == watching_client_id) return;
     if (links_.size() >= roster_links_max) links_.erase(links_.begin());
 
+    if (const auto* const opened = kind.as<kinds::ConnectionOpened>();
+        opened != nullptr && opened->to == event_.node)
+        links_[opened->connection].ends = ConnectionEnds{opened->local, opened->peer};
     if (const auto* const named = kind.as<kinds::ClientNamed>()) see_name(*named);
     if (const auto* const request = kind.as<kinds::RequestReceived>()) see_request(*request);
     if (const auto* const joined = kind.as<kinds::MemberJoined>()) see_join(*joined);
@@ -102,9 +108,13 @@ void ClientRoster::see_name(const kinds::ClientNamed& named) {
 
 void ClientRoster::see_request(const kinds::RequestReceived& request) {
     const auto found = links_.find(request.connection);
-    if (found == links_.end() || found->second.is_of_node) return;
+    if (found == links_.end() || !found->second.client_id || found->second.is_of_node) return;
     Link& link = found->second;
     const Family family = family_of(request.api_key, true);
+    if (link.ends && (family == Family::consume || family == Family::group)) {
+        if (links_.size() <= searched_links_max) link.process = find_process_(*link.ends);
+        link.ends.reset();
+    }
     link.last_request = event_.id;
     link.is_for_group = link.is_for_group || family == Family::group;
     if (may_be_of_member(link)) dismiss(*found);
@@ -122,10 +132,9 @@ void ClientRoster::see_request(const kinds::RequestReceived& request) {
         give_seat(*found, seat_for_fetch(link));
     } else if (family == Family::group) {
         if (is_routine(request.api_key))
-            give_seat(*found, find_seat(*link.client_id, Role::member, lacks_heartbeats));
+            give_seat(*found, find_seat(link, Role::member, lacks_heartbeats));
     } else if (!tells_no_role(request.api_key)) {
-        Seat* const seat =
-            find_seat(*link.client_id, Role::other, [](const Seat&) { return true; });
+        Seat* const seat = find_seat(link, Role::other, [](const Seat&) { return true; });
         give_seat(*found, seat == nullptr ? add_seat(*link.client_id, Role::other) : seat);
     }
 }
@@ -162,7 +171,8 @@ void ClientRoster::dismiss(Links::value_type& entry) {
 void ClientRoster::check_seat(Links::value_type& entry) {
     Link& link = entry.second;
     const bool is_astray = link.seat != nullptr && link.seat->role == Role::member &&
-                           !link.is_for_group && !has_partition_at(*link.seat, link.node);
+                           !link.is_for_group && !has_partition_at(*link.seat, link.node) &&
+                           (!link.is_of_process(*link.seat) || member_for_fetch(link) != nullptr);
     if (!is_astray) return link.astray_since.reset();
     if (!link.astray_since) link.astray_since = event_.time;
     if (event_.time - *link.astray_since < assignment_wait) return;
@@ -178,7 +188,7 @@ bool ClientRoster::has_partition_at(const Seat& seat, NodeId node) const {
 }
 
 ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
-    return find_seat(*link.client_id, Role::member, [&](const Seat& seat) {
+    return find_seat(link, Role::member, [&](const Seat& seat) {
         return has_partition_at(seat, link.node) && !is_fetching(seat, link.node);
     });
 }
@@ -186,8 +196,10 @@ ClientRoster::Seat* ClientRoster::member_for_fetch(const Link& link) {
 // The first poll reports the leaders together with the members.
 ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
     if (Seat* const member = member_for_fetch(link)) return member;
+    const auto is_own = [&](const Seat& seat) { return link.is_of_process(seat); };
+    if (Seat* const member = find_seat(link, Role::member, is_own)) return member;
     const auto is_joined = [](const Seat& seat) { return seat.is_joined; };
-    const bool may_be_member = find_seat(*link.client_id, Role::member, is_joined) != nullptr;
+    const bool may_be_member = find_seat(link, Role::member, is_joined) != nullptr;
     const Duration wait = may_be_member ? rebalance_wait : assignment_wait;
     if (leaders_.empty() || event_.time - *link.first_fetch < wait) return nullptr;
 
@@ -195,23 +207,26 @@ ClientRoster::Seat* ClientRoster::seat_for_fetch(const Link& link) {
     for (auto& other : links_) {
         Seat* const seat = other.second.seat;
         const bool is_rival = seat != nullptr && has_partition_at(*seat, link.node) &&
-                              seat->client_id == *link.client_id &&
-                              other.second.node == link.node && other.second.first_fetch;
+                              may_take(link, *seat) && other.second.node == link.node &&
+                              other.second.first_fetch;
         if (!is_rival || event_.time - other.second.last_fetch < assignment_wait * 2) continue;
         dismiss(other);
         return seat;
     }
-    Seat* const reader = find_seat(*link.client_id, Role::reader, [&](const Seat& seat) {
+    Seat* reader = find_seat(link, Role::reader, [&](const Seat& seat) {
         return !is_fetching(seat, link.node);
     });
-    return reader == nullptr ? add_seat(*link.client_id, Role::reader) : reader;
+    if (reader == nullptr) reader = add_seat(*link.client_id, Role::reader);
+    if (reader != nullptr) reader->process = link.process;
+    return reader;
 }
 
 void ClientRoster::see_join(kinds::MemberJoined joined) {
     Seat* seat = find_member(joined.group, joined.member);
+    Link any_link;
+    any_link.client_id = joined.client;
     if (seat == nullptr)
-        seat =
-            find_seat(joined.client, Role::member, std::bind_front(&ClientRoster::is_vacant, this));
+        seat = find_seat(any_link, Role::member, std::bind_front(&ClientRoster::is_vacant, this));
     if (seat == nullptr) seat = add_seat(joined.client, Role::member);
     if (seat == nullptr) return;
     seat->group = joined.group;
@@ -223,8 +238,9 @@ void ClientRoster::see_join(kinds::MemberJoined joined) {
     for (auto& link : links_) {
         const bool has_asked =
             event_.cause != trace::no_event && link.second.last_request == event_.cause;
-        if (has_asked && link.second.is_for_group && link.second.seat == nullptr)
-            give_seat(link, seat);
+        if (!has_asked || !link.second.is_for_group || link.second.seat != nullptr) continue;
+        seat->process = link.second.process;
+        give_seat(link, seat);
     }
 }
 
@@ -266,11 +282,16 @@ void ClientRoster::give_seat(Links::value_type& link, Seat* seat) {
     add(node, kinds::ClientNamed{link.first, seat->name});
 }
 
-ClientRoster::Seat* ClientRoster::find_seat(const std::string& client_id,
+bool ClientRoster::may_take(const Link& link, const Seat& seat) const {
+    const bool is_of_other_process = seat.process && link.process && seat.process != link.process;
+    return seat.client_id == link.client_id && (!is_of_other_process || is_vacant(seat));
+}
+
+ClientRoster::Seat* ClientRoster::find_seat(const Link& link,
                                             Role role,
                                             const std::function<bool(const Seat&)>& fits) {
     const auto found = std::ranges::find_if(seats_, [&](const Seat& seat) {
-        return seat.client_id == client_id && seat.role == role && fits(seat);
+        return seat.role == role && may_take(link, seat) && fits(seat);
     });
     return found == seats_.end() ? nullptr : &*found;
 }

@@ -56,7 +56,7 @@ public:
     explicit ClusterSource(const ClusterAccess& access)
         : access_(access),
           reactor_(access),
-          roster_([this] { return own_event_id(observer_.next_id()); }) {
+          roster_([this] { return own_event_id(observer_.next_id()); }, peer_process) {
         trace::ClockOrigin origin = clock_.origin();
         origin.steady_ns += begun_.nanoseconds();
         const trace::TraceHeader header{.build = "glasslog",
