@@ -7,13 +7,16 @@ glasslog_cold(cli_admin cli_sim cli_up cli_kafka cli_reference)
 set_source_files_properties(common/options.cpp PROPERTIES COMPILE_OPTIONS
     "${GLASSLOG_COLD_FLAGS};$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>")
 
-# The program carries the lessons and exhibits.
-set(scenarios ${PROJECT_SOURCE_DIR}/scenarios)
-file(GLOB_RECURSE embedded CONFIGURE_DEPENDS RELATIVE ${scenarios} ${scenarios}/lessons/* ${scenarios}/exhibits/*)
+# The program carries the lessons, the exhibits, and what `glasslog sim example` writes.
+set(root ${PROJECT_SOURCE_DIR})
+file(GLOB_RECURSE embedded CONFIGURE_DEPENDS RELATIVE ${root} ${root}/scenarios/lessons/* ${root}/scenarios/exhibits/*)
 list(FILTER embedded INCLUDE REGEX "/[^./][^/]*\\.(scenario|direct|partitions|zookeeper|json|jsonl)$")
-list(TRANSFORM embedded PREPEND ${scenarios}/ OUTPUT_VARIABLE embedded_paths)
-add_custom_command(OUTPUT embedded_files.cpp VERBATIM COMMENT "Embedding lessons and exhibits"
-    COMMAND ${CMAKE_COMMAND} -DROOT=${scenarios} "-DFILES=${embedded}" -DOUTPUT=embedded_files.cpp
+file(GLOB examples CONFIGURE_DEPENDS RELATIVE ${root} ${root}/docs/examples/simulator/*.scenario
+    ${root}/docs/examples/guests/*.scenario ${root}/docs/examples/guests/*.py ${root}/docs/examples/guests/mistakes/*.py)
+list(APPEND embedded ${examples})
+list(TRANSFORM embedded PREPEND ${root}/ OUTPUT_VARIABLE embedded_paths)
+add_custom_command(OUTPUT embedded_files.cpp VERBATIM COMMENT "Embedding lessons, exhibits and examples"
+    COMMAND ${CMAKE_COMMAND} -DROOT=${root} "-DFILES=${embedded}" -DOUTPUT=embedded_files.cpp
         -P ${PROJECT_SOURCE_DIR}/cmake/embed_scenarios.cmake
     DEPENDS ${embedded_paths} ${PROJECT_SOURCE_DIR}/cmake/embed_scenarios.cmake)
 target_sources(cli_common PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded_files.cpp)

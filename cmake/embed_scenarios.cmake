@@ -1,9 +1,10 @@
-# cmake -DROOT=scenarios "-DFILES=lessons/acks.scenario;…" -DOUTPUT=FILE -P embed_scenarios.cmake
+# cmake -DROOT=. "-DFILES=scenarios/lessons/acks.scenario;…" -DOUTPUT=FILE -P embed_scenarios.cmake
 # Writes the definitions that cli/common/embedded_scenarios.hpp declares.
 set(rows "")
 foreach(path ${FILES})
     file(READ ${ROOT}/${path} text)
-    string(APPEND rows "{\"${path}\", R\"embedded(${text})embedded\"sv},\n")
+    string(REGEX REPLACE "^(scenarios|docs)/" "" name ${path})
+    string(APPEND rows "{\"${name}\", R\"embedded(${text})embedded\"sv},\n")
 endforeach()
 string(SHA256 digest "${rows}")
 string(SUBSTRING ${digest} 0 16 digest)

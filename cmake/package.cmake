@@ -54,6 +54,13 @@ install(CODE "
 install(FILES ${package_files}/server.properties DESTINATION /etc/glasslog
     PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ COMPONENT Settings EXCLUDE_FROM_ALL)
 
+# Only for `pip install`, which takes this component (pyproject.toml).
+if(SKBUILD)
+    install(TARGETS glasslog glasslog-serde DESTINATION glasslog_program/bin COMPONENT Wheel)
+    install(FILES cli/python/glasslog_program.py DESTINATION glasslog_program RENAME __init__.py COMPONENT Wheel)
+    install(FILES cli/python/pytest_glasslog.py DESTINATION . COMPONENT Wheel)
+endif()
+
 set(CPACK_COMPONENTS_ALL Server Settings)
 if(GLASSLOG_GUI)
     list(APPEND CPACK_COMPONENTS_ALL Window)

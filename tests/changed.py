@@ -119,6 +119,8 @@ def choose(paths: Iterable[str], below: dict[str, set[str]], programs: list[Prog
             choice.programs.add("cli_transcript_test")
         elif path.startswith("tests/") and not path.startswith(("tests/results/", "tests/bench/")):
             choose_for_test(path, programs, choice)
+        elif path.startswith(("cli/python/", "cmake/", "pyproject.toml")):
+            choice.system |= {"tests/system/package", "tests/system/guests"}
         elif path.startswith("gui/"):
             choice.programs.add("gui_test")
         else:

@@ -62,6 +62,7 @@ void add_rebuild_command(CLI::App& storage, Action& action);
 void add_copy_command(CLI::App& txn, Action& action);
 
 // Commands of `glasslog sim`.
+void add_example_command(CLI::App& sim, Action& action);
 void add_exhibits_command(CLI::App& sim, Action& action);
 void add_play_command(CLI::App& sim, Action& action);
 void add_direct_command(CLI::App& sim, Action& action);

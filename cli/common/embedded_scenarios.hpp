@@ -1,6 +1,6 @@
 #pragma once
 
-// The lessons and exhibits that the program carries in itself, so that a copy of it is complete.
+// The lessons, exhibits and examples that the program carries, so that a copy of it is complete.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -11,7 +11,7 @@
 
 namespace glasslog::cli {
 
-// A file below scenarios/, such as "lessons/acks.scenario".
+// A file below scenarios/ or docs/, such as "lessons/acks.scenario" or "examples/guests/till.py".
 struct EmbeddedFile {
     std::string_view path;
     std::string_view text;

@@ -12,6 +12,7 @@ void add_sim_command(CLI::App& app, Action& action) {
         app.add_subcommand("sim", "Run brokers in a deterministic simulator, and read traces");
     command->require_subcommand(1);
     add_testing_commands(*command, action, {});
+    add_example_command(*command, action);
 
     command->begin_section("Test an election");
     add_lab_command(*command, action);

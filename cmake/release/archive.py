@@ -3,6 +3,7 @@ import shutil
 import sys
 import tarfile
 import tempfile
+import tomllib
 from pathlib import Path
 
 import programs
@@ -15,23 +16,25 @@ def owned_by_root(member):
     return member
 
 
-def write_wheel(bundle, version, system, scratch, out):
+def write_wheel(bundle, system, scratch, out):
     """The wheel replaces pytest-glasslog, and needs pytest only for its fixtures."""
+    project = tomllib.loads((SOURCE / "pyproject.toml").read_text())["project"]
     root = scratch / "wheel"
     shutil.copytree(bundle, root / "glasslog_program")
-    programs.copy(SOURCE / "python/glasslog_program.py", root / "glasslog_program/__init__.py")
-    programs.copy(SOURCE / "python/pytest_glasslog.py", root / "pytest_glasslog.py")
+    programs.copy(SOURCE / "cli/python/glasslog_program.py", root / "glasslog_program/__init__.py")
+    programs.copy(SOURCE / "cli/python/pytest_glasslog.py", root / "pytest_glasslog.py")
     glibc = system.glibc_version().replace(".", "_")
-    facts = root / f"glasslog-{version}.dist-info"
+    facts = root / f"glasslog-{project['version']}.dist-info"
     facts.mkdir()
     (facts / "METADATA").write_text(
-        f"Metadata-Version: 2.1\nName: glasslog\nVersion: {version}\nRequires-Python: >=3.9\n"
-        "Summary: A Kafka-compatible broker and its simulator, with fixtures for pytest\n"
-        "License: Apache-2.0\nClassifier: Framework :: Pytest\n")
+        "Metadata-Version: 2.1\nName: {name}\nVersion: {version}\nRequires-Python: {requires-python}\n"
+        "Summary: {description}\nLicense: {license}\nClassifier: {classifiers[0]}\n".format_map(project))
     (facts / "WHEEL").write_text("Wheel-Version: 1.0\nGenerator: glasslog\nRoot-Is-Purelib: false\n"
                                  f"Tag: py3-none-manylinux_{glibc}_{system.machine}\n")
-    (facts / "entry_points.txt").write_text("[console_scripts]\nglasslog = glasslog_program:main\n"
-                                            "[pytest11]\npytest_glasslog = pytest_glasslog\n")
+    groups = {"console_scripts": project["scripts"], **project["entry-points"]}
+    (facts / "entry_points.txt").write_text("".join(
+        f"[{group}]\n" + "".join(f"{name} = {target}\n" for name, target in points.items())
+        for group, points in groups.items()))
     programs.output(sys.executable, "-m", "wheel", "pack", "--dest-dir", out, root)
 
 
@@ -43,7 +46,7 @@ def main(build, out):
         build.make_relocatable(bundle)
         if (page := SOURCE / "build/wasm/bin/page.html").exists():
             programs.copy(page, bundle / "share/glasslog/page.html")
-        write_wheel(bundle, version.replace("-dev", ".dev0"), build.system, Path(scratch), out)
+        write_wheel(bundle, build.system, Path(scratch), out)
         programs.copy_sample_settings(bundle / "config")
         for name in build.tool_names():
             programs.link(bundle / "bin" / name, "glasslog")

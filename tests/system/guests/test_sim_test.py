@@ -423,8 +423,8 @@ def test_it_says_what_is_wrong(terminal, words, code, text):
 
 
 def test_the_plugin_installs_and_fails_a_test_with_its_story(shop):
-    subprocess.run([sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", "plugin", ROOT / "python"],
-                   cwd=shop.folder, check=True)
+    subprocess.run([sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", "plugin",
+                    ROOT / "cli/python"], cwd=shop.folder, check=True)
     (shop.folder / "flush.scenario").write_text(shop.stdout(
         "sim test --print --check 'python3 audit.py orders' -- python3 mistakes/no_flush.py"))
     (shop.folder / "test_wrong.py").write_text("""

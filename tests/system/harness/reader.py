@@ -111,7 +111,7 @@ class Reader:
                        "XDG_CONFIG_HOME": str(self.folder),
                        "PATH": f"{sys.prefix}/bin:{os.environ['PATH']}",
                        # This stands in for the installation of the plugin.
-                       "PYTHONPATH": str(ROOT / "python"), "PYTEST_PLUGINS": "pytest_glasslog",
+                       "PYTHONPATH": str(ROOT / "cli/python"), "PYTEST_PLUGINS": "pytest_glasslog",
                        "PYTHONDONTWRITEBYTECODE": "1",
                        "program": str(self.program), "port": str(self.port)}
         with subprocess.Popen(["bash", "-eo", "pipefail", "-c", script], cwd=self.folder, text=True,
