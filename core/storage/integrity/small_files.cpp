@@ -27,12 +27,6 @@ bool may_be_rewritten_by_kafka(const CheckedPair& meta) {
            as_text(meta.file->view()).find("\n#") != std::string_view::npos;
 }
 
-// Kafka creates its checkpoints empty, and never writes one that cannot be decoded.
-bool may_be_saved_by_kafka(const PairVerdict& checkpoint) {
-    return checkpoint.state == PairState::foreign && checkpoint.content &&
-           (checkpoint.content->empty() || decode_offset_checkpoint(checkpoint.content->view()));
-}
-
 // An error that leaves the old files in place need not stop a start.
 Expected<void, IoError> unless_full(Expected<void, IoError> outcome) {
     if (!outcome && outcome.error().code == IoCode::full) return {};
@@ -155,8 +149,7 @@ void SmallFiles::take_clean_marker(runtime::IoDone<std::optional<BrokerEpoch>> d
         }
         // Kafka leaves the copy as it is, and its own marker has a later epoch, or none.
         has_own_marker_ = verdict.state == PairState::intact && epoch >= BrokerEpoch(0);
-        // Kafka removes the marker at its start. One that cannot be decoded is not its work.
-        had_seals_ &= has_own_marker_ || (pair->file && !epoch);
+        had_seals_ &= has_own_marker_ || !epoch;
         runner_.run(run_in_order(remove_pair(path)),
                     [epoch, done = std::move(done)](Expected<void, IoError> removed) mutable {
                         if (!removed) return done(Unexpected{std::move(removed).error()});
@@ -203,7 +196,8 @@ void SmallFiles::read_checkpoint(std::size_t index,
         const auto kind = static_cast<CheckpointKind>(index);
         all.at(index) = offsets_of(kind, *verdict);
         const OffsetCheckpoint offsets = all.at(index);
-        had_seals_ &= !may_be_saved_by_kafka(*verdict);
+        had_seals_ &= verdict->state != PairState::foreign || !verdict->content ||
+                      !decode_offset_checkpoint(verdict->content->view());
         const bool is_intact = verdict->state == PairState::intact && verdict->content;
         if (kind == CheckpointKind::log_start && is_intact && has_own_marker_) add_zero_starts(all);
         auto next = [this, index, all = std::move(all), done = std::move(done)](

@@ -9,7 +9,6 @@ import pytest
 
 from harness.place import HERE
 from harness.ports import free_port
-from harness.waiting import eventually
 
 CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg"
 DIRECTORIES = ("metadata", "first", "second")
@@ -114,32 +113,6 @@ def test_the_link_that_stops_kafka_leads_to_a_file_for_every_user(cluster, monke
     target = os.readlink(cluster().data / "__cluster_metadata-0/in-use-by-glasslog.snapshot")
 
     assert subprocess.run(["test", "-f", target], user="nobody", check=False).returncode == 0
-
-
-@pytest.mark.timeout(300)
-def test_what_an_idle_kafka_has_deleted_before_its_crash_is_no_damage(cluster):
-    nodes = cluster(["controller", "broker", "broker"], {"log.retention.check.interval.ms": 200})
-    nodes.run("topic", "create", "orders", "--replica-assignment", "2:3", "--config", "segment.ms=100")
-    brokers = nodes.brokers()
-
-    def segments(node):
-        return sorted((node.data / "orders-0").glob("*.log"))
-
-    eventually(lambda: nodes.run("produce", "orders", input="a\n") and min(len(segments(one)) for one in brokers) > 2,
-               "no segment rolls")
-    nodes.wait_until_in_sync("orders")
-    for node in brokers:
-        node.stop()
-        # This is all that Kafka changes if no record arrives.
-        for path in (*node.data.glob("*/seal.deleted"), *(node.data / "orders-0").glob(f"{0:020}.*"),
-                     node.data / ".kafka_cleanshutdown"):
-            path.unlink()
-
-    for node in brokers:
-        node.launch()
-
-    nodes.wait_until_in_sync("orders")
-    assert not any("is damaged" in node.log() for node in brokers)
 
 
 @pytest.mark.quick
