@@ -380,6 +380,36 @@ TEST(JsonCodecTest, NoIntegerPassesALimitByRounding) {
               "[18446744073709551615]");
 }
 
+TEST(JsonCodecTest, JudgesDivisorsAndUniqueItemsExactlyAndOnlyWhereTheyApply) {
+    struct Case {
+        const char* schema;
+        const char* json;
+        bool is_valid;
+    };
+
+    const char* const order =
+        R"({"properties":{"price":{"multipleOf":0.5},"id":{"type":"integer"}}})";
+    for (const Case& one :
+         {Case{R"({"multipleOf":2})", "4.5", false},
+          Case{R"({"multipleOf":2})", "4.0", true},
+          Case{R"({"not":{"multipleOf":2}})", "4.5", true},
+          Case{R"({"multipleOf":1000})", "1700000000000001000", true},
+          Case{R"({"multipleOf":1000})", "1700000000000001001", false},
+          Case{R"({"not":{"uniqueItems":true}})",
+               "[10000000000000000000,18000000000000000000]",
+               false},
+          Case{R"({"properties":{"const":{"multipleOf":2.0}}})",
+               R"({"const":9007199254740993})",
+               false},
+          Case{R"({"properties":{"a":{"multipleOf":2.0},"b":{"$ref":"#/properties/a"}}})",
+               R"({"b":9007199254740993})",
+               false},
+          Case{order, R"({"price":2,"id":1700000000000000001})", true},
+          Case{order, R"({"price":2,"mass":5.97e24})", true}})
+        EXPECT_EQ(encoded({"JSON", one.schema, {}}, one.json) == one.json, one.is_valid)
+            << one.schema << one.json;
+}
+
 TEST(JsonCodecTest, KeepsTheDigitsOfNumbersAndLimitsTheDepth) {
     const Schema any{"JSON", "{}", {}};
 
