@@ -26,6 +26,7 @@
 #include "core/rpc/time_shares.hpp"
 #include "core/trace/log.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
+#include "core/zookeeper_mode/znodes.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -412,7 +413,8 @@ private:
         open_controller_clients(zookeeper_->epoch());
         const protocol::BrokerRegistrationRequest advertised = registration();
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
-        self.previous_epoch = advertised.previous_broker_epoch;
+        self.previous_epoch = opened_->partitions.empty() ? zookeeper::kafka::epoch_without_replicas
+                                                          : advertised.previous_broker_epoch;
         self.log_directories = advertised.log_dirs;
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});

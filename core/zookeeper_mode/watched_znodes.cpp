@@ -57,10 +57,12 @@ metadata::Request admin_request(const std::string& path, const Buffer& data) {
 
 namespace {
 
-// True if none of the broker's former log directories is left.
-bool has_lost_directories(const KnownBroker& before, const KnownBroker& now) {
-    return !before.directories.empty() && !now.directories.empty() &&
-           std::ranges::find_first_of(now.directories, before.directories) == now.directories.end();
+// True if the broker has returned without a replica, and without any log directory that is known.
+// The ids alone cannot tell: Kafka and version 1.0 report none, and a full directory can get one.
+bool has_lost_directories(const KnownBroker& before, const metadata::Broker& now) {
+    return now.epoch != before.epoch && now.previous_epoch == epoch_without_replicas &&
+           std::ranges::find_first_of(now.log_directories, before.directories) ==
+               now.log_directories.end();
 }
 
 }  // namespace
@@ -218,7 +220,7 @@ std::set<NodeId> ActiveController::replay_brokers(const LiveBrokers& live) {
         const BrokerEpoch needed = known == trusted_.end() ? BrokerEpoch(0) : known->second.epoch;
         doubted_.erase(id);
         if (broker.previous_epoch && *broker.previous_epoch < needed) doubted_.insert(id);
-        if (known != trusted_.end() && has_lost_directories(known->second, live_[id])) {
+        if (known != trusted_.end() && has_lost_directories(known->second, broker)) {
             emptied_.insert(id);
             log(trace::LogLevel::warning,
                 fmt::format(

@@ -49,6 +49,9 @@ std::optional<std::string> parse_cluster_id(const Buffer& data);
 
 std::string controller_text(NodeId id, WallTime now);
 
+// The Broker::previous_epoch of a broker that has started without the folder of any partition.
+inline constexpr BrokerEpoch epoch_without_replicas{-2};
+
 std::string broker_text(const metadata::Broker& broker, WallTime now);
 
 // The broker epoch is the czxid of the znode.

@@ -6,6 +6,7 @@ A build of a release writes its samples with:
 """
 import json
 import os
+import re
 import subprocess
 import tarfile
 
@@ -202,6 +203,34 @@ def test_directories_have_their_records_and_take_more(cluster, glasslog, tmp_pat
     site.servers.run("produce", "payments", input="today\n")
     assert read(site, "payments", 0)[-1][3] == "today"
     assert not any("is damaged" in node.log() for node in site.nodes)
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("version", VERSIONS[1:])
+def test_a_disk_that_is_lost_during_the_upgrade_is_noticed(cluster, glasslog, tmp_path, version):
+    site = Site(cluster, glasslog.path, "zookeeper", tmp_path)
+    subprocess.run(["cp", "-aT", unpack(version, "zookeeper", tmp_path) / "zookeeper", site.folders["zookeeper"]],
+                   check=True)
+
+    site.start(is_new=False)
+
+    eventually(lambda: "empty directory" in site.nodes[0].log(), "the controller takes the broker for the same")
+    assert "offline" in site.servers.run("topic", "describe", "payments").stdout
+
+
+@pytest.mark.quick
+def test_a_full_directory_that_gets_another_id_keeps_its_partitions(cluster, glasslog, tmp_path):
+    site = Site(cluster, glasslog.path, "zookeeper", tmp_path)
+    site.start(is_new=True)
+    node, identity = site.nodes[0], site.nodes[0].data / "meta.properties"
+    node.run("produce", "orders", "--create-topic", input="kept\n")
+    node.stop()
+    identity.write_text(re.sub("directory.id=.*", "directory.id=MkU3OEVBNTcwNTJENDM2Qg", identity.read_text()))
+    identity.with_suffix(".properties.checked").unlink()
+
+    node.start()
+
+    assert node.run("consume", "orders", "--from-beginning", "--max-messages", 1).stdout == "kept\n"
 
 
 @pytest.mark.quick
