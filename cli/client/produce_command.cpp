@@ -333,7 +333,7 @@ private:
             if (!is_used || !outage || !warned_.insert(index).second) continue;
             fmt::print(stderr,
                        "glasslog produce: {}; records for this partition wait at most {} ms\n"
-                       "  restart the nodes that are down\n",
+                       "  restart the nodes that are down; if none is, see: glasslog status\n",
                        *outage,
                        flags_.delivery_timeout_ms);
         }

@@ -68,6 +68,9 @@ Expected<bool, InputError> obey(const ClientSetting& setting,
                                 options::App& command) {
     const bool is_flag = !setting.on.empty();
     const std::string word = in_lower_case(text.substr(text.rfind('.') + 1));
+    if (setting.key == "enable.idempotence" && word == "true" &&
+        (command.is_given_as("--acks", "0") || command.is_given_as("--acks", "1")))
+        return false;
     if (is_flag && word != in_lower_case(setting.on)) {
         if (word == in_lower_case(setting.off)) return true;
         if (!setting.key.ends_with(".class")) return false;

@@ -431,6 +431,10 @@ bool App::is_given(const std::string& name) const {
     return has_option(name) && real_->count(name) > 0;
 }
 
+bool App::is_given_as(const std::string& name, const std::string& value) const {
+    return is_given(name) && real_->get_option(name)->results().back() == value;
+}
+
 std::string App::supply(const std::string& name, const std::string& value) {
     ::CLI::Option* const option = real_->get_option(name);
     const auto has_value = [](const ::CLI::Option* one) { return one->count() > 0; };

@@ -106,6 +106,7 @@ public:
     // These take one name of an option, such as "--group". An unknown one is not given.
     bool has_option(const std::string& name) const;
     bool is_given(const std::string& name) const;
+    bool is_given_as(const std::string& name, const std::string& value) const;
 
     // Gives the option a value, unless it or one that excludes it is given. A flag takes "true".
     // Returns why the value is invalid, or an empty text.

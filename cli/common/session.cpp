@@ -78,7 +78,7 @@ std::string advice(const std::string& command,
     using protocol::WireError;
     if (std::string hint = security_advice(error, flags); !hint.empty()) return hint;
     if (error.code == WireError::leader_not_available) {
-        return "start the replicas that are down; see them with: glasslog topic describe --offline";
+        return "start the replicas that are down; see the cause with: glasslog status";
     }
     if (error.cause == client::Cause::unreachable) return connection_advice(error, flags);
     if (error.code == WireError::throttling_quota_exceeded)

@@ -32,8 +32,9 @@ Expected<void, IoError> write_example_files(const ExampleFlags& flags) {
 
 ExitCode write_example(const ExampleFlags& flags) {
     if (flags.folder.empty() || os::path_exists(os::absolute_path(flags.folder))) {
-        return complain("sim example",
-                        fmt::format("'{}' exists already; name a new folder", flags.folder));
+        return complain(
+            "sim example",
+            fmt::format("name a folder that does not exist yet, not '{}'", flags.folder));
     }
     const auto written = write_example_files(flags);
     return written ? ExitCode::done : complain("sim example", written.error().text());

@@ -173,12 +173,13 @@ Expected<PreparedCluster, InputError> keep_cluster(const PlanWish& wish,
         kept.cluster_id = identities.cluster_id;
         return kept;
     }
-    // A ZooKeeper server without its data has forgotten its votes. It refuses to start without
-    // myid.
-    if (kept.plan.has_zookeeper()) return kept;
     os::OsRandom random;
     for (const NodePlan& node : kept.plan.nodes) {
         if (is_formatted(node)) continue;
+        if (kept.plan.has_zookeeper()) {
+            TRY(format_one(kept.plan, node, identities, Membership::observer));
+            continue;
+        }
         identities.directory_ids[node.id] = random_id(random);
         TRY(save_identities(wish.directory, identities));
         TRY(format_one(kept.plan, node, identities, Membership::observer));

@@ -104,20 +104,26 @@ void drop_automatic_min_isr(Settings& defaults) {
     if (!is_written && found != defaults.end() && found->second == "1") defaults.erase(found);
 }
 
-// Gives the topics no more replicas than the cluster can have, and keeps them writable.
+// Gives the topics as many replicas as are safe and as the cluster can have, and keeps them
+// writable.
 Result<> fit_replicas(Job& job, std::optional<std::int16_t> chosen) {
+    constexpr std::int16_t safe_count = 3;
     Manifest& manifest = job.manifest;
     const auto existing = TRY(job.list_topics());
     const auto broker_count = static_cast<std::int16_t>(
         std::min<std::size_t>(job.cluster.view().brokers().size(), INT16_MAX));
     std::optional<std::int16_t> limit = chosen;
     for (auto& [name, topic] : manifest.topics) {
-        std::int16_t count = chosen.value_or(std::min(topic.replication_factor, broker_count));
+        std::int16_t count =
+            chosen.value_or(std::min(std::max(topic.replication_factor, safe_count), broker_count));
         // An earlier run has created it, perhaps while more brokers were running.
         const auto made = std::ranges::find(existing, name, &client::TopicView::name);
         if (made != existing.end() && !made->partitions.empty())
             count = static_cast<std::int16_t>(made->partitions.begin()->second.replicas.size());
-        if (!chosen && count >= topic.replication_factor) continue;
+        if (!chosen && count >= topic.replication_factor) {
+            topic.replication_factor = count;
+            continue;
+        }
         if (!chosen) {
             manifest.warnings.push_back(
                 fmt::format("{} has {} instead of {}, because this cluster has fewer brokers",
@@ -418,7 +424,8 @@ void glasslog::cli::add_restore_command(CLI::App& app, Action& action) {
     command
         ->add_option("--replication-factor N",
                      flags->replication_factor,
-                     "Replicas of each partition (default: as in the backup, or all brokers); also "
+                     "Replicas of each partition (default: as in the backup, at least 3, at most "
+                     "all brokers); also "
                      "lowers min.insync.replicas to N")
         ->check(CLI::Range(1, INT16_MAX));
     command

@@ -337,7 +337,11 @@ private:
         }
         outage_since_ = std::min(outage_since_, now());
         if (now() - outage_since_ < delay || std::exchange(has_reported_outage_, true)) return;
-        print_notice("glasslog {}: {}\n  restart the nodes that are down\n", command_, *outage);
+        print_notice(
+            "glasslog {}: {}\n  restart the nodes that are down; if none is, see: glasslog "
+            "status\n",
+            command_,
+            *outage);
     }
 
     void report_storage_error() {
@@ -396,10 +400,13 @@ private:
         print_notice(
             "glasslog {0}: has not joined group {1} yet{2}\n"
             "  a rebalance waits for all members, also for crashed ones until their sessions "
-            "expire; see: glasslog group describe {1}\n",
+            "expire; see: glasslog group describe {1}{3}\n",
             command_,
             *flags_.member.group,
-            error ? "; last error: " + error->text() : "");
+            error ? "; last error: " + error->text() : "",
+            error && error->code == protocol::WireError::coordinator_not_available
+                ? "\n  if the group stays without a coordinator, see: glasslog status"
+                : "");
     }
 
     ExitCode give_up() {

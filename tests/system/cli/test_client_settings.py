@@ -43,6 +43,7 @@ def test_a_producer_obeys_its_settings(node, client, terminal):
 
     assert said.startswith("1 record sent")
     terminal.soon("gzip", "dump", *node.scratch.rglob("t-0/*.log"))
+    assert "enable.idempotence has no effect" in client("produce t", "acks=1\nenable.idempotence=true", input="x")
     assert "acks: as --acks: 'two' is not one of" in client("produce t", "acks=two", code=2)
     assert "needs Java" in client("produce t", "partitioner.class=my.Partitioner", code=2)
 

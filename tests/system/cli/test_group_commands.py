@@ -161,7 +161,7 @@ def test_a_consumer_and_a_producer_report_an_outage(terminal, cluster):
     producer.write("second")
     report = producer.ends(1)
     is_down = f"is on node 1 ({node.address}), which does not respond"
-    assert "start the replicas that are down;" in report
+    assert "start the replicas that are down; see the cause with: glasslog status" in report
     assert f"orders-1 {is_down}; records" in report
     consumer.wait_for(f"orders-0 {is_down}")
 

@@ -188,6 +188,22 @@ def test_an_emptied_node_is_a_voter_only_if_all_are_empty(up):
     up.terminate()
 
 
+def test_an_emptied_zookeeper_server_gets_its_myid_again(terminal):
+    port = free_port(offsets=[thousand + node for thousand in (0, 1000, 2000) for node in range(4)])
+    line = f"up --brokers 1 --zookeeper 3 --data zk --port {port}"
+    first = terminal.start(line)
+    first.wait_for("node 1: up")
+    terminal("up --stop --data zk")
+    myid = min(terminal.folder.glob("zk/node-*/data/myid"))
+    shutil.rmtree(myid.parent)
+
+    second = terminal.start(line)
+
+    second.wait_for("node 1: up")
+    assert myid.exists()
+    terminal("up --stop --data zk")
+
+
 def test_a_node_that_ignores_sigterm_is_killed(up):
     up.terminate()
     (up.data / "node-1/hang").touch()

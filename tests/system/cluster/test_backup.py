@@ -321,6 +321,14 @@ def test_tiered_topics_keep_their_restored_records(cluster, tmp_path):
         assert read(new, topic) == read(old, topic) != []
 
 
+def test_the_topic_of_a_lone_node_gets_three_replicas_in_a_cluster(cluster, backup_of_1_0):
+    nodes = cluster(3, FAST)
+
+    run(nodes, f"restore {backup_of_1_0}")
+
+    assert "replication factor 3" in run(nodes, "topic describe orders").stdout
+
+
 def test_a_replicated_topic_is_writable_on_a_lone_node(cluster, tmp_path):
     old, new = cluster(3, FAST), cluster()
     run(old, "topic create orders --replication-factor 3 --config min.insync.replicas=2")

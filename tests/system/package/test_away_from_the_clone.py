@@ -33,7 +33,7 @@ def test_an_example_is_whole_and_overwrites_nothing(terminal, tmp_path):
     subprocess.run(["diff", "-r", "-x", "__pycache__", ROOT / "docs/examples/guests", tmp_path / "my shop"], check=True)
     (tmp_path / "my shop/till.py").write_text("mine")
     for folder in ("my shop", "absent/../my shop"):
-        assert "exists already" in terminal("sim example guests", folder, code=2)
+        assert "does not exist yet" in terminal("sim example guests", folder, code=2)
     assert (tmp_path / "my shop/till.py").read_text() == "mine"
 
 
