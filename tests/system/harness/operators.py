@@ -41,5 +41,7 @@ def fill(node, topic):
 
 
 def times_of_change(folder):
-    """The time of the last change of the folder, and of everything in it."""
-    return {path: path.stat().st_mtime_ns for path in [folder, *folder.rglob("*")]}
+    """The time of the last change of the folder, and of everything in it. A node has a link in the folder of the
+    metadata log while it holds the lock, so of that folder only the entries count."""
+    return {path: path.name == "__cluster_metadata-0" or path.lstat().st_mtime_ns
+            for path in [folder, *folder.rglob("*")]}

@@ -24,6 +24,7 @@ def test_a_copy_of_the_program_is_complete(terminal, glasslog, tmp_path, monkeyp
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
 
     replays_searches_and_teaches(terminal.of(shutil.copy(glasslog.path, tmp_path)))
+    (tmp_path / "glasslog").unlink()  # It is large, and pytest keeps the folders of its last runs.
 
 
 @pytest.mark.quick
