@@ -415,7 +415,9 @@ private:
         metadata::Broker self{.id = config_.node_id, .rack = advertised.rack};
         self.previous_epoch = opened_->partitions.empty() ? zookeeper::kafka::epoch_without_replicas
                                                           : advertised.previous_broker_epoch;
-        self.log_directories = advertised.log_dirs;
+        // A directory without an id can get one later, and would then look like another.
+        if (std::ranges::none_of(advertised.log_dirs, &Uuid::is_zero))
+            self.log_directories = advertised.log_dirs;
         for (const auto& one : advertised.listeners)
             self.endpoints.push_back({one.name, one.host, one.port, one.security_protocol});
         zookeeper::kafka::TopicIds on_disk;

@@ -57,12 +57,13 @@ metadata::Request admin_request(const std::string& path, const Buffer& data) {
 
 namespace {
 
-// True if the broker has returned without a replica, and without any log directory that is known.
-// The ids alone cannot tell: Kafka and version 1.0 report none, and a full directory can get one.
+// True if none of the broker's former log directories is left. Kafka and version 1.0 report no ids
+// of directories, so after them, only a start without any replica shows that.
 bool has_lost_directories(const KnownBroker& before, const metadata::Broker& now) {
-    return now.epoch != before.epoch && now.previous_epoch == epoch_without_replicas &&
-           std::ranges::find_first_of(now.log_directories, before.directories) ==
-               now.log_directories.end();
+    if (before.directories.empty())
+        return now.epoch != before.epoch && now.previous_epoch == epoch_without_replicas;
+    const std::vector<Uuid>& ids = now.log_directories;
+    return !ids.empty() && std::ranges::find_first_of(ids, before.directories) == ids.end();
 }
 
 }  // namespace

@@ -138,7 +138,8 @@ void App::Parts::switch_to(Screen& other) {
     close_sheet();
     is_stale = true;
     used.clear();
-    notice.clear();
+    // A notice that nobody has seen yet is about what is being opened.
+    if (frame.announcement == notice) notice.clear();
 }
 
 void App::Parts::show(Tab tab) {

@@ -219,16 +219,18 @@ def test_a_disk_that_is_lost_during_the_upgrade_is_noticed(cluster, glasslog, tm
 
 
 @pytest.mark.quick
-def test_a_full_directory_that_gets_another_id_keeps_its_partitions(cluster, glasslog, tmp_path):
+def test_a_full_directory_that_gets_its_first_id_keeps_its_partitions(cluster, glasslog, tmp_path):
     site = Site(cluster, glasslog.path, "zookeeper", tmp_path)
     site.start(is_new=True)
     node, identity = site.nodes[0], site.nodes[0].data / "meta.properties"
     node.run("produce", "orders", "--create-topic", input="kept\n")
-    node.stop()
-    identity.write_text(re.sub("directory.id=.*", "directory.id=MkU3OEVBNTcwNTJENDM2Qg", identity.read_text()))
-    identity.with_suffix(".properties.checked").unlink()
+    for number, line in enumerate(("", "directory.id=MkU3OEVBNTcwNTJENDM2Qg\n")):
+        node.stop()
+        identity.write_text(re.sub("directory.id=.*\n", "", identity.read_text()) + line)
+        identity.with_suffix(".properties.checked").unlink()
 
-    node.start()
+        node.start()
+        node.run("topic", "create", f"later-{number}")  # The controller then stores what it knows of the broker.
 
     assert node.run("consume", "orders", "--from-beginning", "--max-messages", 1).stdout == "kept\n"
 
