@@ -25,6 +25,7 @@ ENVIRONMENTS = {
 # `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
 BUILDS = ("release", "wasm", "dev")
 SOAK_BUILDS = ("clang", "headless")
+SANITIZED_SEEDS = 2  # With sanitizers, one seed takes minutes. `headless` runs all seeds with g++.
 
 
 class World(NamedTuple):
@@ -87,6 +88,9 @@ def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name
         pytest.skip(f"build/{name} has no determinism_test")
     if other.resolve() == plain.program:
         pytest.skip(f"build/{name} is the build under test")
+
+    if name == "dev":
+        seeds = min(seeds, SANITIZED_SEEDS)
 
     if found := difference(plain, World(other, environment), seeds, tmp_path):
         pytest.fail(found)
