@@ -1,4 +1,4 @@
-"""What `./run test --changed` chooses."""
+"""What `./run test --changed` chooses, and that it runs it."""
 import runpy
 
 import pytest
@@ -53,3 +53,13 @@ def test_no_difference_runs_nothing(chosen):
 
 def test_the_system_tests_of_each_folder_exist():
     assert all((ROOT / path).is_dir() for pair in CHANGED["SYSTEM_TESTS"].items() for path in pair)
+
+
+def test_the_chosen_system_tests_run(terminal):
+    # Nothing is installed or built, and `python3` stands in for changed.py.
+    script = """source "$0" --help
+        need() { :; }; prepare() { :; }; quietly() { :; }; compile() { :; }
+        python3() { printf 'system_test_programs\\n\\ntests/system/docs/test_rules.py\\n'; }
+        test_changed HEAD"""
+
+    assert " passed" in terminal.of("bash")("-c", script, ROOT / "run")

@@ -25,7 +25,7 @@ ENVIRONMENTS = {
 # `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
 BUILDS = ("release", "wasm", "dev")
 SOAK_BUILDS = ("clang", "headless")
-SANITIZED_SEEDS = 2  # With sanitizers, one seed takes minutes. `headless` runs all seeds with g++.
+SEEDS, SOAK_SEEDS = 6, 20
 
 
 class World(NamedTuple):
@@ -69,7 +69,7 @@ def plain(programs):
 
 @pytest.fixture
 def seeds(options):
-    return options.count(6, 20)
+    return options.count(SEEDS, SOAK_SEEDS)
 
 
 def test_the_environment_changes_no_hash(plain, seeds, tmp_path):
@@ -77,6 +77,7 @@ def test_the_environment_changes_no_hash(plain, seeds, tmp_path):
         pytest.fail(found)
 
 
+@pytest.mark.timeout(3600)
 @pytest.mark.parametrize("environment",
                          ["plain", pytest.param("elsewhere", marks=pytest.mark.manual)])
 @pytest.mark.parametrize("name", BUILDS + SOAK_BUILDS)
@@ -90,7 +91,7 @@ def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name
         pytest.skip(f"build/{name} is the build under test")
 
     if name == "dev":
-        seeds = min(seeds, SANITIZED_SEEDS)
+        seeds = options.count(SEEDS)  # With sanitizers, one seed takes minutes. `headless` runs those of the soak.
 
     if found := difference(plain, World(other, environment), seeds, tmp_path):
         pytest.fail(found)
