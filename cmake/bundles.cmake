@@ -13,7 +13,8 @@ function(glasslog_bundle name)
     set(libraries ${ARGN})
     add_library(${name} STATIC)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-    target_compile_options(${name} PRIVATE ${unchecked})
+    target_compile_options(${name} PRIVATE ${unchecked} -fPIC)  # for Qt
+    glasslog_reuse_headers(${name} shared_headers)
     foreach(member ${libraries})
         get_target_property(folder ${member} SOURCE_DIR)
         get_target_property(sources ${member} SOURCES)
@@ -49,7 +50,6 @@ glasslog_bundle(bundle_checks sim_history sim_properties sim_direct sim_lab sim_
 glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_schema)
 glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
 glasslog_bundle(bundle_os core_os core_os_settings core_os_http)
-set(catching bundle_cli bundle_os)
 set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client bundle_protocol)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
@@ -57,27 +57,12 @@ if(GLASSLOG_GUI)
     list(APPEND never_catching bundle_gui)
 endif()
 
-# The bundles share the headers that most of them read. Qt requires -fPIC. Those that neither throw nor catch need no
-# code that cleans up after an exception.
-set(without_cleanup $<$<CXX_COMPILER_ID:Clang>:-fignore-exceptions>)
-file(CONFIGURE OUTPUT shared_headers.cpp CONTENT "")
-add_library(shared_headers OBJECT ${PROJECT_BINARY_DIR}/shared_headers.cpp)
-target_compile_options(shared_headers PRIVATE ${unchecked} -fPIC ${without_cleanup})
-target_include_directories(shared_headers PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(shared_headers PRIVATE fmt::fmt)
-target_precompile_headers(shared_headers PRIVATE <algorithm> <charconv> <deque> <functional> <map> <memory> <ranges> <set>
-    core/broker/config/config.hpp core/metadata/driver/service.hpp core/protocol/api_list.hpp
-    core/protocol/batch/record_batch.hpp core/protocol/controller_api_list.hpp core/protocol/metadata_record.hpp
-    core/replication/replica_manager.hpp core/rpc/client.hpp core/timeline/snapshot/snapshot.hpp
-    core/zookeeper/wire/messages.hpp sim/language/scenario.hpp)
-foreach(bundle ${catching} ${never_catching})
-    target_compile_options(${bundle} PRIVATE -fPIC)
-    target_precompile_headers(${bundle} REUSE_FROM shared_headers)
-endforeach()
+# Nobody edits and rebuilds the demo, so it can precompile more. Bundles that neither throw nor catch need no code that
+# cleans up after an exception.
+target_compile_options(shared_headers PRIVATE ${unchecked})
+target_precompile_headers(shared_headers PRIVATE <core/broker/config/config.hpp> <core/metadata/driver/service.hpp>
+    <core/replication/replica_manager.hpp> <core/timeline/snapshot/snapshot.hpp> <core/zookeeper/wire/messages.hpp>
+    <sim/language/scenario.hpp>)
 foreach(bundle ${never_catching})
-    target_compile_options(${bundle} PRIVATE ${without_cleanup})
-endforeach()
-# That option changes only the generated code, but clang would refuse the headers because it differs.
-foreach(bundle ${catching})
-    target_compile_options(${bundle} PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-validate-pch>")
+    target_compile_options(${bundle} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fignore-exceptions>)
 endforeach()

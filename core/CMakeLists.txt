@@ -98,7 +98,7 @@ endif()
 # after a change. Optimizing the handlers would take twice that long.
 if(GLASSLOG_HOT_ONLY)
     target_compile_options(core_broker PRIVATE -O0)
-    set_target_properties(core_broker PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
+    set_target_properties(core_broker PROPERTIES UNITY_BUILD_BATCH_SIZE 20)
 endif()
 
 if(GLASSLOG_WASM)

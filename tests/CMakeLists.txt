@@ -1,24 +1,35 @@
-# Most of the time of an unoptimized test is spent on the same headers, so they are compiled once.
-if(GLASSLOG_TEST_FLAGS)
-    file(CONFIGURE OUTPUT test_headers.cpp CONTENT "")
-    add_library(test_headers OBJECT ${CMAKE_CURRENT_BINARY_DIR}/test_headers.cpp)
-    target_compile_options(test_headers PRIVATE ${GLASSLOG_TEST_FLAGS} $<$<BOOL:${GLASSLOG_GUI}>:-fPIC>)  # for Qt
-    # Without the time in the precompiled header, ccache can store the objects that use it.
-    target_compile_options(test_headers PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
-    target_include_directories(test_headers PRIVATE ${PROJECT_SOURCE_DIR})
-    target_link_libraries(test_headers PRIVATE GTest::gmock fmt::fmt glasslog_warnings)
-    target_precompile_headers(test_headers PRIVATE <algorithm> <deque> <filesystem> <fstream> <functional> <map>
-        <memory> <optional> <ranges> <set> <span> <string> <variant> <vector> <fmt/format.h> <fmt/ranges.h>
-        <gmock/gmock.h> <gtest/gtest.h>
-        <core/broker/broker.hpp> <core/metadata/driver/service.hpp> <core/protocol/api_list.hpp>
-        <core/protocol/controller_api_list.hpp> <core/timeline/snapshot/snapshot.hpp> <sim/run/run.hpp>
-        <sim/world/world.hpp>)
-endif()
+include(${PROJECT_SOURCE_DIR}/cmake/tests.cmake)
+set(allocations ${CMAKE_CURRENT_SOURCE_DIR}/support/allocations.cpp)  # replaces operator new
 
-file(GLOB lists CONFIGURE_DEPENDS core/*/CMakeLists.txt)
-list(TRANSFORM lists REPLACE "/CMakeLists.txt$" "")
-foreach(folder ${lists} sim cli gui conformance scenarios digest system)
+# One suite for the real and the simulated runtime. It consists of objects, so that its tests are registered in each
+# program that links it. That program defines glasslog::conformance::make_world().
+file(GLOB suite CONFIGURE_DEPENDS conformance/*.cpp)
+list(FILTER suite EXCLUDE REGEX "/os_world.cpp$")
+add_library(glasslog_conformance OBJECT ${suite})
+glasslog_compile_as_test(glasslog_conformance)
+target_link_libraries(glasslog_conformance PUBLIC core_runtime GTest::gmock)
+
+foreach(folder core sim cli gui scenarios)
     add_subdirectory(${folder})
 endforeach()
-glasslog_test(tidy_test LABEL fast
-    SOURCES tidy/api_files_test.cpp tidy/bans.cpp tidy/language_test.cpp tidy/rows_test.cpp tidy/tidy_test.cpp DEPENDS fmt::fmt)
+glasslog_test(tidy_test LABEL fast FOLDERS tidy DEPENDS fmt::fmt)
+
+glasslog_helper(digest SOURCES digest/digest.cpp digest/with_clients.cpp DEPENDS sim_run sim_direct core_os)
+# Writes the snapshot that a test of the storage passes to Kafka's dump tool.
+glasslog_helper(snapshot_sample SOURCES system/snapshot_sample.cpp DEPENDS core_metadata core_raft core_os)
+# metadata_test is a command of docs/tutorials/first-property.md.
+foreach(program glasslog glasslog-gui glasslog-serde determinism_test digest fake_node leaky metadata_test snapshot_sample)
+    if(TARGET ${program})
+        add_dependencies(system_test_programs ${program})
+    endif()
+endforeach()
+
+# A test that no program contains cannot fail.
+if(GLASSLOG_GUI AND GLASSLOG_SERDE)
+    file(GLOB_RECURSE forgotten CONFIGURE_DEPENDS *_test.cpp)
+    get_property(taken GLOBAL PROPERTY taken_test_sources)
+    list(REMOVE_ITEM forgotten ${taken} ${suite})
+    if(forgotten)
+        message(FATAL_ERROR "No test program has ${forgotten}. Name its folder in a glasslog_test().")
+    endif()
+endif()

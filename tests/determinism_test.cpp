@@ -1,7 +1,7 @@
 // One seed always gives the same run: event by event within a build, and hash by hash between
 // builds and environments. The system tests run these commands with each build, and compare:
 //
-//   determinism_test --hashes SEEDS              a line for each scenario and seed: NAME SEED HASH
+//   determinism_test --hashes SEEDS [NAME…]      a line for each scenario and seed: NAME SEED HASH
 //   determinism_test --trace NAME SEED FILE      writes the trace of one of those runs
 //   determinism_test --diff FILE FILE            prints the first difference between two traces
 //
@@ -92,8 +92,8 @@ std::uint64_t shifted(std::uint64_t seed) {
 }
 
 // One line for each scenario and seed.
-int print_hashes(std::uint64_t seeds) {
-    for (const std::string& name : scenarios()) {
+int print_hashes(std::uint64_t seeds, const std::vector<std::string>& names) {
+    for (const std::string& name : names.empty() ? scenarios() : names) {
         const Scenario scenario = load(name);
         for (std::uint64_t seed = 1; seed <= seeds; ++seed)
             fmt::print("{} {} {:016x}\n", name, seed, run_scenario(scenario, shifted(seed)).hash);
@@ -126,7 +126,8 @@ int command(const std::vector<std::string>& words) {
         return std::strtoull(text.c_str(), nullptr, 10);
     };
     const std::string verb = words.empty() ? "" : words[0];
-    if (verb == "--hashes" && words.size() == 2) return print_hashes(number(words[1]));
+    if (verb == "--hashes" && words.size() >= 2)
+        return print_hashes(number(words[1]), {words.begin() + 2, words.end()});
     if (verb == "--diff" && words.size() == 3) return print_diff(words[1], words[2]);
     if (verb == "--trace" && words.size() == 4)
         return write_trace(words[1], number(words[2]), words[3]);

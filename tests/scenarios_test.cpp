@@ -3,7 +3,7 @@
 //
 //   scenarios_test [--gtest_filter=…]
 //
-// Seeds: GLASSLOG_SEEDS; else 5, or, as the test scenarios_explore, 20, with --full 1000.
+// Seeds: GLASSLOG_SEEDS; else 2, with GLASSLOG_EXPLORE 20, and with GLASSLOG_FULL as well 1000.
 
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
@@ -20,6 +20,7 @@
 #include <functional>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -69,7 +70,7 @@ Scenario load(const std::string& file) {
 }
 
 std::uint64_t default_seed_count() {
-    if (std::getenv("GLASSLOG_EXPLORE") == nullptr) return 5;
+    if (std::getenv("GLASSLOG_EXPLORE") == nullptr) return 2;
     return std::getenv("GLASSLOG_FULL") == nullptr ? 20 : 1000;
 }
 
@@ -219,7 +220,12 @@ TEST_P(WrittenScenario, HasTheExpectedVerdictWithEverySeed) {
     const std::int64_t load_min = is_in_course(GetParam()) ? 5 : 100;
     std::map<std::string, bool> is_reached;  // by the text of a `sometimes` line
 
-    for (const std::uint64_t seed : support::chosen_seeds(default_seed_count())) {
+    // A `sometimes` line gets up to five seeds.
+    const bool are_seeds_chosen = std::getenv("GLASSLOG_SEEDS") != nullptr;
+    for (const std::uint64_t seed : support::chosen_seeds(std::max(default_seed_count(), 5UL))) {
+        const bool are_all_reached =
+            std::ranges::count(is_reached | std::views::values, false) == 0;
+        if (!are_seeds_chosen && seed > default_seed_count() && are_all_reached) break;
         const RunReport report = run_scenario(scenario, seed);
         const RunCode expected = is_twin ? RunCode::violated : RunCode::holds;
         ASSERT_EQ(report.code, expected) << report_text(report);
@@ -232,8 +238,7 @@ TEST_P(WrittenScenario, HasTheExpectedVerdictWithEverySeed) {
         if (!is_twin) continue;
         ASSERT_THAT(report.verdict, HasSubstr(expected_failure(GetParam()))) << seed;
     }
-    // The marks are written for the default seeds.
-    if (std::getenv("GLASSLOG_SEEDS") != nullptr) return;
+    if (are_seeds_chosen) return;
     EXPECT_THAT(is_reached, testing::Each(testing::Pair(testing::_, true)));
 }
 

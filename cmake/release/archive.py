@@ -9,6 +9,11 @@ from pathlib import Path
 import programs
 from programs import SOURCE
 
+# Manylinux promises these, so the wheel leaves them out. On Debian 12, only they need glibc 2.36: the other files need
+# 2.34, and the C++ runtime of GCC 12, which comes with manylinux_2_35.
+CXX_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
+MANYLINUX_BY_GLIBC = {"2.36": "2.35"}
+
 
 def owned_by_root(member):
     member.uid = member.gid = 0
@@ -20,10 +25,10 @@ def write_wheel(bundle, system, scratch, out):
     """The wheel replaces pytest-glasslog, and needs pytest only for its fixtures."""
     project = tomllib.loads((SOURCE / "pyproject.toml").read_text())["project"]
     root = scratch / "wheel"
-    shutil.copytree(bundle, root / "glasslog_program")
+    shutil.copytree(bundle, root / "glasslog_program", ignore=shutil.ignore_patterns(*CXX_RUNTIME))
     programs.copy(SOURCE / "cli/python/glasslog_program.py", root / "glasslog_program/__init__.py")
     programs.copy(SOURCE / "cli/python/pytest_glasslog.py", root / "pytest_glasslog.py")
-    glibc = system.glibc_version().replace(".", "_")
+    glibc = MANYLINUX_BY_GLIBC.get(system.glibc_version(), system.glibc_version()).replace(".", "_")
     facts = root / f"glasslog-{project['version']}.dist-info"
     facts.mkdir()
     (facts / "METADATA").write_text(

@@ -19,10 +19,10 @@ for word in "$@"; do case $word in -h | --help | --only*) exit 0 ;; esac; done
 # costs PROGRAM: the rows that a test of costs prints, if it passes.
 costs() {
     local output
-    output=$("$bin/$1") || { printf '%s\n' "$output" | tail -n 30 >&2; return 1; }
+    output=$("$bin/$1" '--gtest_filter=*CostTest*') || { printf '%s\n' "$output" | tail -n 30 >&2; return 1; }
     grep '^|' <<<"$output"
 }
 
 bin="$here/../../build/release/bin"
 printf '\n| counted, on one thread | each |\n|---|---|\n'
-for program in produce_cost_test partition_cost_test os_cost_test; do costs "$program"; done
+for program in produce_cost_test replication_test os_cost_test; do costs "$program"; done

@@ -131,11 +131,11 @@ def first_failure(probes):
 def fast_tests(scratch, room):
     """Those of the room first, long ones last, then the quick system tests. A test whose programs
     are unchanged is omitted."""
-    def is_in_room(folder):
-        return folder.is_relative_to(room.tests)
+    def is_in_room(sources):
+        return any(source.is_relative_to(room.tests) for source in sources)
     tests = sorted(scratch.tests(), key=lambda test: (not is_in_room(test[2]), "campaign" in test[1]))
-    for name, labels, folder, programs in tests:
-        is_wanted = "fast" in labels or (room.label in labels and is_in_room(folder))
+    for name, labels, sources, programs in tests:
+        is_wanted = {"fast", "campaign"} & set(labels) or (room.label in labels and is_in_room(sources))
         if is_wanted and any(map(scratch.contains_mutant, programs)):
             yield ctest_probe(scratch, name, programs)
     if any(map(scratch.contains_mutant, ("glasslog", "glasslog-gui"))):
@@ -166,9 +166,9 @@ def storage_tests(scratch, _mutant, options):
     """From the most general test to the most special."""
     rounds = {"RC_PARAMS": f"seed=1 max_success={options.seeds or 50_000} max_size=60"}
     scenario = ["glasslog", "sim", "run", "scenarios/regressions/failed-sync.scenario", "--seeds", "1..20"]
-    return first_failure([program_probe(scratch, "random work", ["random_work_test"], rounds),
-                          *(program_probe(scratch, name, [name]) for name in
-                            ("partition_log_test", "partition_log_change_test", "storage_crash_test")),
+    random_work = ["storage_test", "--gtest_filter=RandomWorkTest.*"]
+    return first_failure([program_probe(scratch, "random work", random_work, rounds),
+                          program_probe(scratch, "storage_test", ["storage_test"]),
                           program_probe(scratch, "failed-sync.scenario", scenario)])
 
 

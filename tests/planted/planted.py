@@ -116,7 +116,7 @@ def parse_options():
                         help="sources in one object; with 64, the cache of the release build serves (default: 8)")
     parser.add_argument("--campaign", type=int, default=180, metavar="SECONDS",
                         help="rooms: CPU time of the swarms if the fast tests find nothing (default: 180)")
-    parser.add_argument("--labels", default="fast|explore", metavar="REGEX",
+    parser.add_argument("--labels", default="fast|campaign|explore", metavar="REGEX",
                         help="basic: the labels of the tests of ctest to run")
     parser.add_argument("--tier", choices=("none", "quick", "full"), default="full",
                         help="basic: the system tests to run (default: full)")

@@ -100,15 +100,16 @@ class Scratch:
         self.output("ninja", "-C", BUILD, "-j", str(self.jobs), *programs)
 
     def tests(self):
-        """The entries of ctest as (name, labels, folder of its CMakeLists.txt, programs that it runs)."""
+        """The entries of ctest as (name, labels, its sources, programs that it runs)."""
+        rows = (line.split("\t") for line in (self.folder / BUILD / "tests.tsv").read_text().splitlines())
+        sources = {name: list(map(Path, files.split(";"))) for name, files, _ in rows}
         listed = json.loads(self.output("ctest", "--test-dir", BUILD, "--show-only=json-v1"))
         for test in listed["tests"]:
             properties = {one["name"]: one["value"] for one in test["properties"]}
-            folder = Path(properties["WORKING_DIRECTORY"]).relative_to(self.folder / BUILD)
             # ctest omits a command whose program is not built yet. That program has the name of the test.
             words = test.get("command", [f"{self.folder}/{BUILD}/bin/{test['name']}"])
             programs = [Path(word).name for word in words if Path(word).parent == self.folder / BUILD / "bin"]
-            yield test["name"], properties["LABELS"], folder, programs
+            yield test["name"], properties["LABELS"], sources.get(test["name"], []), programs
 
     def contains_mutant(self, program):
         """True if the planted file is compiled into the program, or into one that the program starts."""

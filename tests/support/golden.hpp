@@ -10,8 +10,9 @@
 #include <array>
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -23,10 +24,16 @@ inline std::string golden_path(const std::string& path) {
 }
 
 // A missing file fails the test.
-inline Bytes golden(const std::string& path) {
-    std::ifstream in(golden_path(path), std::ios::binary);
+inline Bytes read_file(const std::filesystem::path& path) {
+    const std::ifstream in(path, std::ios::binary);
     EXPECT_TRUE(in.good()) << path;
-    return Bytes::from(std::vector<std::uint8_t>(std::istreambuf_iterator<char>(in), {}));
+    std::ostringstream content;
+    content << in.rdbuf();
+    return Bytes::copy_of(as_bytes(content.view()));
+}
+
+inline Bytes golden(const std::string& path) {
+    return read_file(golden_path(path));
 }
 
 // One word for the shell, because the path of a clone may have spaces.

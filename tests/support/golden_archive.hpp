@@ -11,17 +11,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <string>
 #include <vector>
 
 namespace glasslog::support {
-
-inline Bytes read_file(const std::filesystem::path& path) {
-    std::ifstream in(path, std::ios::binary);
-    EXPECT_TRUE(in.good()) << path;
-    return Bytes::from(std::vector<std::uint8_t>(std::istreambuf_iterator<char>(in), {}));
-}
 
 // Removed by the destructor.
 class GoldenArchive {

@@ -46,15 +46,13 @@ added() {
     git ls-files --others --exclude-standard -- "${@:2}"
 }
 
-# Each file is checked by itself, also a header, so that no finding comes from an older file that it includes.
 check_new() {
     local status=0
     if ! git cat-file -e "$1^{commit}" 2>/dev/null; then
         echo "lint: this clone lacks the commit $1, so no file counts as new; git fetch --unshallow gets it" >&2
         return
     fi
-    added "$1" '*.cpp' '*.hpp' | xargs -r -n 1 -P "${JOBS:-1}" clang-tidy-19 --quiet -p build/editor --header-filter= 2>&1 |
-        { grep -v ' generated\.$' || true; } || status=1
+    added "$1" '*.cpp' '*.hpp' | xargs -r tests/tidy/tidy_files.py build/editor || status=1
     added "$1" '*.py' ':!tests' | xargs -r "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/mypy" --strict \
         --follow-imports=silent --cache-dir=build/mypy || status=1
     return $status

@@ -97,9 +97,9 @@ inline std::vector<SourceFile> tree() {
         for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
             const std::string path = fs::relative(entry.path(), root).string();
             if (!ends_with(path, ".hpp") && !ends_with(path, ".cpp")) continue;
-            std::ifstream stream(entry.path());
-            const std::string text{std::istreambuf_iterator<char>(stream), {}};
-            files.push_back(source(path, text));
+            std::ostringstream text;
+            text << std::ifstream(entry.path()).rdbuf();
+            files.push_back(source(path, text.str()));
         }
     }
     std::ranges::sort(files, {}, &SourceFile::path);

@@ -303,26 +303,6 @@ TEST(TidyTest, NoFolderHasMoreThanFortyFiles) {
     }
 }
 
-// A test that no program contains cannot fail.
-TEST(TidyTest, ACMakeListNamesEveryFileOfTests) {
-    const fs::path root(GLASSLOG_SOURCE_DIR);
-    std::set<fs::path> named;
-    for (const auto& entry : fs::recursive_directory_iterator(root / "tests")) {
-        if (entry.path().filename() != "CMakeLists.txt") continue;
-        const fs::path folder = entry.path().parent_path().lexically_relative(root);
-        std::ifstream words(entry.path());
-        for (std::string word; words >> word;)
-            named.insert((folder / word.substr(0, word.find(')'))).lexically_normal());
-    }
-
-    for (const SourceFile& file : tree()) {
-        if (!ends_with(file.path, "_test.cpp")) continue;
-        const fs::path pattern = fs::path(file.path).replace_filename("*_test.cpp");
-        EXPECT_TRUE(named.contains(file.path) || named.contains(pattern))
-            << file.path << " is never built: add it to a CMakeLists.txt";
-    }
-}
-
 // --- specimens: each rule finds what it should
 // -----------------------------------------------------------------
 

@@ -142,7 +142,7 @@ TEST(EpochCacheTest, KnowsNothingWhileItIsEmpty) {
 }
 
 // The oracle: the epoch of every single record, as in a scan of the log.
-struct Oracle {
+struct EpochOracle {
     std::map<int, int> epoch_of;  // by offset
 
     EpochEnd end_offset_for(int asked, int end) const {
@@ -161,7 +161,7 @@ struct Oracle {
 TEST(EpochCacheTest, EqualsAScanOfTheLogAfterRandomChanges) {
     const bool holds = rc::check("the cache is a function of the records", [] {
         EpochCache cache;
-        Oracle oracle;
+        EpochOracle oracle;
         int end = 0;
         int start = 0;
         int epoch = 0;

@@ -46,8 +46,8 @@ std::vector<std::string> lines(std::span<const Record> records) {
 }
 
 // The lines that only one of them has.
-std::string difference(const std::vector<std::string>& ours,
-                       const std::vector<std::string>& kafkas) {
+std::string difference_from_kafka(const std::vector<std::string>& ours,
+                                  const std::vector<std::string>& kafkas) {
     std::string text;
     const auto add = [&](const char* who, const auto& some, const auto& others) {
         for (const std::string& line : some) {
@@ -204,7 +204,7 @@ TEST(KafkaDecisionsTest, DecidesWhatKafkaDecided) {
             }
             if (operation) ++seen[operation->what];
             EXPECT_TRUE(is_same) << operation->what << " at " << at.value()
-                                 << difference(decided, lines(records));
+                                 << difference_from_kafka(decided, lines(records));
             const Image before = controller.state();
             controller.replay(records, at, batch.epoch);
             EXPECT_EQ(check_step(before, controller.state()).value_or(""), "") << at.value();

@@ -2,7 +2,7 @@
 // failed syncs, a full disk, restarts, and crashes at any change of the disk, also during recovery.
 // After every step the log equals a simple model. RapidCheck shrinks what fails.
 //
-//   RC_PARAMS="seed=7 max_success=100000 max_size=30" random_work_test
+//   RC_PARAMS="seed=7 max_success=100000 max_size=30" storage_test --gtest_filter=RandomWork*
 
 #include "tests/core/storage/log_model.hpp"
 

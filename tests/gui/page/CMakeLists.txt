@@ -1,9 +1,4 @@
-glasslog_test(player_test LABEL gui SOURCES player_test.cpp DEPENDS gui_page gui_window nlohmann_json::nlohmann_json)
-target_compile_options(player_test PRIVATE -O0)
-target_compile_definitions(player_test PRIVATE GLASSLOG_BINARY="$<TARGET_FILE:glasslog>")
-add_dependencies(player_test glasslog)
-
-glasslog_test(mirror_test LABEL gui SOURCES mirror_test.cpp DEPENDS gui_page)
+glasslog_test(player_test LABEL gui SIMULATES FOLDERS . DEPENDS gui_page gui_window nlohmann_json::nlohmann_json)
 
 # page_test(NAME SCRIPT LABEL BROWSER). These need what `./run page --test` builds and installs.
 function(page_test name script label browser)

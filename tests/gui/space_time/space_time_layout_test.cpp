@@ -16,10 +16,10 @@ namespace kinds = trace::kinds;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr Size pane{544, 580};  // as in a window of 1366x768
+constexpr Size pane_size{544, 580};  // as in a window of 1366x768
 
 // Also checks that all texts are inside the picture, and that none covers another.
-Scene diagram_of(const Session& session, Size size = pane) {
+Scene diagram_of(const Session& session, Size size = pane_size) {
     Scene scene = layout_space_time(session.diagram_view(size));
     std::vector<const Drawable*> texts;
     for (const Drawable& one : scene.drawables()) {
@@ -54,7 +54,7 @@ TEST(SpaceTimeTest, AnArrowLeadsFromTheSendingToTheDelivery) {
     const auto response = script.send(200, trace::broker, trace::producer, 0, arrival);
     script.deliver(250, trace::broker, trace::producer, response);
     const Session session = session_of({.events = script.events()});
-    const DiagramFrame frame(session.diagram_view(pane));
+    const DiagramFrame frame(session.diagram_view(pane_size));
 
     const Scene scene = diagram_of(session);
 
@@ -79,7 +79,7 @@ TEST(SpaceTimeTest, ALostMessageEndsInACrossBetweenTheLanes) {
     const Scene scene = diagram_of(session);
 
     const Drawable& line = drawable_of(scene, event_id("message", request));
-    EXPECT_GT(line.box.x, *DiagramFrame(session.diagram_view(pane)).x_of(trace::broker) + 40);
+    EXPECT_GT(line.box.x, *DiagramFrame(session.diagram_view(pane_size)).x_of(trace::broker) + 40);
     EXPECT_EQ(std::ranges::count_if(scene.drawables(),
                                     [&](const Drawable& one) {
                                         return one.id.empty() && one.look.line == Color::trouble &&
@@ -164,7 +164,7 @@ TEST(SpaceTimeTest, AFailureOpensWithItsStoryInOrder) {
     for (const char* text : {"clog", "goes down", "leads orders-0", "truncated", "are missing"})
         EXPECT_THAT(scene.words(), HasSubstr(text));
     double y = 0;
-    for (const std::size_t step : session.diagram_view(pane).causes.steps) {
+    for (const std::size_t step : session.diagram_view(pane_size).causes.steps) {
         const Box disc = drawable_of(scene, event_id("event", session.run().events()[step].id)).box;
         EXPECT_GE(disc.y, std::exchange(y, disc.y));
     }
@@ -175,7 +175,7 @@ TEST(SpaceTimeTest, TheStoriesOfOtherFailuresCanBeReadInAnyPane) {
         Session session = simulated_session(lesson_path("twins/" + name));
         session.go_to_failure();
 
-        for (const Size size : {pane, Size{340, 400}, Size{1366, 580}}) {
+        for (const Size size : {pane_size, Size{340, 400}, Size{1366, 580}}) {
             const Scene scene = diagram_of(session, size);
             EXPECT_TRUE(scene.box_of(session.selected)) << name;
         }
@@ -229,7 +229,7 @@ TEST(SpaceTimeTest, TheDrawablesDoNotGrowWithTheRun) {
     session.zoom_diagram(1e9, 0);
 
     const Scene scene = diagram_of(session);
-    EXPECT_GE(session.diagram_view(pane).window.end(), session.run().edge());
+    EXPECT_GE(session.diagram_view(pane_size).window.end(), session.run().edge());
     EXPECT_LT(scene.drawables().size(), 1'000U);
     EXPECT_THAT(scene.words(), HasSubstr("Zoom in to see every message"));
 }

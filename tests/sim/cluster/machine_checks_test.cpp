@@ -24,7 +24,7 @@ using testing::HasSubstr;
 const std::string small =
     "cluster brokers b1\ntopic orders\nload p1 produce orders rate 100/s\nend at 2s\n";
 
-RunReport run(const std::string& text, RunOptions options = {}) {
+RunReport run_cluster(const std::string& text, RunOptions options = {}) {
     const auto parsed = parse_scenario(text, "small");
     EXPECT_TRUE(parsed.has_value()) << parsed.error().text();
     return run_scenario(*parsed, 7, std::move(options));
@@ -38,7 +38,8 @@ TEST(MachineChecksTest, ABrokenPartitionRuleEndsTheRun) {
         if (violated) events.push_back(violated->name + ": " + violated->text);
     };
 
-    const RunReport report = run("mistake high-watermark-ahead\n" + small, std::move(options));
+    const RunReport report =
+        run_cluster("mistake high-watermark-ahead\n" + small, std::move(options));
 
     EXPECT_EQ(report.code, RunCode::violated);
     EXPECT_THAT(report.verdict, HasSubstr("partition-invariants violated at "));
@@ -50,7 +51,7 @@ TEST(MachineChecksTest, ABrokenPartitionRuleEndsTheRun) {
 }
 
 TEST(MachineChecksTest, ABrokenPartitionRuleNamesItsPartition) {
-    const RunReport report = run("mistake high-watermark-ahead\n" + small);
+    const RunReport report = run_cluster("mistake high-watermark-ahead\n" + small);
 
     ASSERT_FALSE(report.violations.empty());
     EXPECT_EQ(report.violations.back().event().affected.partition, "orders-0");
@@ -67,9 +68,9 @@ TEST(MachineChecksTest, ABrokenShareRuleNamesItsGroup) {
 }
 
 TEST(MachineChecksTest, ABrokenControllerRuleEndsTheRun) {
-    const RunReport report =
-        run("cluster brokers b1\nmistake producer-ids-not-logged\ntopic orders\n"
-            "load p1 produce orders rate 100/s idempotent\nend at 2s\n");
+    const RunReport report = run_cluster(
+        "cluster brokers b1\nmistake producer-ids-not-logged\ntopic orders\n"
+        "load p1 produce orders rate 100/s idempotent\nend at 2s\n");
 
     EXPECT_EQ(report.code, RunCode::violated);
     EXPECT_THAT(report.verdict, HasSubstr("controller-invariants violated at "));
@@ -77,7 +78,7 @@ TEST(MachineChecksTest, ABrokenControllerRuleEndsTheRun) {
 }
 
 TEST(MachineChecksTest, ARunWithoutAMistakeBreaksNoRule) {
-    const RunReport report = run(small);
+    const RunReport report = run_cluster(small);
 
     EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
     EXPECT_GE(report.simulated, Duration::seconds(2));

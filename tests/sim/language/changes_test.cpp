@@ -18,7 +18,7 @@ using testing::HasSubstr;
 using testing::StartsWith;
 
 // Six lines.
-const std::string story =
+const std::string changed_story =
     "cluster brokers 3 controllers k1 replica.lag.time.max.ms=900\n"
     "topic orders min.insync.replicas=1   # a comment\n"
     "load p1 produce orders every 1s acks=1\n"
@@ -32,14 +32,14 @@ Scenario parsed(const std::string& text) {
     return scenario ? *std::move(scenario) : Scenario{};
 }
 
-std::string error_of(const std::string& text) {
+std::string validity_of(const std::string& text) {
     const auto scenario = parse_scenario(text, "x");
     return scenario ? "valid" : scenario.error().text();
 }
 
 TEST(ChangesTest, TheHeadHasTheValuesBeforeTheChanges) {
     const trace::ScenarioHead head =
-        head_of(parsed(story + "offer p1 acks=all\noffer p1 keyed\nchange p1 acks=0\n"));
+        head_of(parsed(changed_story + "offer p1 acks=all\noffer p1 keyed\nchange p1 acks=0\n"));
 
     using Changes = std::vector<trace::SettingChange>;
     EXPECT_EQ(head.offers,
@@ -59,19 +59,20 @@ TEST(ChangesTest, TheLastValueWins) {
         {"change cluster replica.lag.time.max.ms=500", "1 replica.lag.time.max.ms=500\n"}};
 
     for (const auto& [change, part] : cases) {
-        EXPECT_THAT(print_setup(parsed(story + change)), HasSubstr(part));
-        EXPECT_THAT(print_setup(parsed(change + "\n" + story)), HasSubstr(part));
+        EXPECT_THAT(print_setup(parsed(changed_story + change)), HasSubstr(part));
+        EXPECT_THAT(print_setup(parsed(change + "\n" + changed_story)), HasSubstr(part));
     }
 }
 
 TEST(ChangesTest, StepsCanUseWhatAChangeAdds) {
-    EXPECT_EQ(error_of(story + "expect log-end(orders-1) > 0\nchange orders partitions 2"),
-              "valid");
+    EXPECT_EQ(
+        validity_of(changed_story + "expect log-end(orders-1) > 0\nchange orders partitions 2"),
+        "valid");
 }
 
 TEST(ChangesTest, PrintsTheUnchangedLinesAndTheChanges) {
-    const std::string printed = print(
-        parsed(story + "task \"Do\" task.pt \"Faça\"\noffer p1  acks=0\nchange c1 commit  after"));
+    const std::string printed = print(parsed(
+        changed_story + "task \"Do\" task.pt \"Faça\"\noffer p1  acks=0\nchange c1 commit  after"));
 
     for (const char* part : {"\ntask     \"Do\"\n",
                              "\ntask.pt  \"Faça\"\n",
@@ -85,10 +86,10 @@ TEST(ChangesTest, PrintsTheUnchangedLinesAndTheChanges) {
 TEST(ChangesTest, AChangeOfThePrintedScenarioGivesTheSameRun) {
     const std::string change = "change orders replicas 3\n";
 
-    const RunReport report = run_scenario(parsed(print(parsed(story)) + change), 1);
+    const RunReport report = run_scenario(parsed(print(parsed(changed_story)) + change), 1);
 
-    EXPECT_EQ(report.hash, run_scenario(parsed(story + change), 1).hash);
-    EXPECT_NE(report.hash, run_scenario(parsed(story), 1).hash);
+    EXPECT_EQ(report.hash, run_scenario(parsed(changed_story + change), 1).hash);
+    EXPECT_NE(report.hash, run_scenario(parsed(changed_story), 1).hash);
 }
 
 TEST(ChangesTest, AnErrorHasThePositionOfTheChangeOrOffer) {
@@ -104,20 +105,20 @@ TEST(ChangesTest, AnErrorHasThePositionOfTheChangeOrOffer) {
         {"from acks", "x:7:1: from is not allowed here"}};
 
     for (const auto& [lines, start] : cases)
-        EXPECT_THAT(error_of(story + lines), StartsWith(start));
+        EXPECT_THAT(validity_of(changed_story + lines), StartsWith(start));
 }
 
 TEST(ChangesTest, AnErrorInAnotherLineKeepsItsPosition) {
-    EXPECT_THAT(error_of("clustr brokers 1\nchange cluster reactors 2"), StartsWith("x:1:1: "));
-    EXPECT_THAT(error_of(story + "topic a b\nchange p1 acks=0"), StartsWith("x:7:9: "));
+    EXPECT_THAT(validity_of("clustr brokers 1\nchange cluster reactors 2"), StartsWith("x:1:1: "));
+    EXPECT_THAT(validity_of(changed_story + "topic a b\nchange p1 acks=0"), StartsWith("x:7:9: "));
 }
 
 TEST(ChangesTest, RejectsTooManyChanges) {
-    std::string text = story;
+    std::string text = changed_story;
     for (int i = 0; i <= 100; ++i)
         text += "change p1 acks=0\n";
 
-    EXPECT_THAT(error_of(text), HasSubstr("at most 100"));
+    EXPECT_THAT(validity_of(text), HasSubstr("at most 100"));
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
 // The sweep: every kind of file, with every kind of damage, on every kind of server, at every kind
 // of stop. Each combination is a short scenario, in which all properties are checked.
 //
-//   damage_sweep_test                                      a sample
-//   GLASSLOG_FULL=1 damage_sweep_test                      all combinations
-//   GLASSLOG_SWEEP="voter bit-rot" damage_sweep_test       those whose title has all these words
+//   campaign_test --gtest_filter=DamageSweep*   a sample
+//   with GLASSLOG_FULL=1                        all combinations
+//   with GLASSLOG_SWEEP="voter bit-rot"         those whose title has all these words
 //
 // GLASSLOG_SEEDS=3..5 sets the seeds, which choose among the files of a kind, and the place.
 

@@ -5,6 +5,7 @@ GLASSLOG_BARE_ROOTS names a folder in which the systems are kept for further run
 To try build/dist-arm64 on another processor, here and in test_image.py, install qemu-user-static.
 """
 import os
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -87,3 +88,13 @@ def test_the_archive_needs_only_glibc(in_bare_system):
 
 def test_the_wheel_gives_pytest_a_broker(in_bare_system):
     assert "1 passed" in in_bare_system(WITH_THE_WHEEL, with_python=True)
+
+
+def test_the_wheel_needs_no_newer_glibc_than_its_name_says(terminal, tmp_path):
+    wheel = next(DIST.glob("*.whl"), None) or pytest.skip("needs the files of ./run wheel")
+    shutil.unpack_archive(wheel, tmp_path, "zip")
+    files = [*tmp_path.glob("glasslog_program/bin/*"), *tmp_path.glob("glasslog_program/lib/**/*.so*")]
+
+    needed = re.findall(r"Name: GLIBC_2\.(\d+)", terminal.of("readelf")("--version-info", *files))
+
+    assert max(map(int, needed)) <= int(re.search(r"manylinux_2_(\d+)", wheel.name)[1])

@@ -24,9 +24,9 @@ def chosen(programs):
 def test_a_change_of_the_broker_runs_its_own_tests_and_the_scenarios(chosen):
     targets, entries, _ = chosen("core/raft/machine/votes.cpp")
 
-    assert {"raft_test", "raft_driver_test", "scenarios_test", "tidy_test"} <= entries
+    assert {"raft_test", "scenarios_test", "tidy_test"} <= entries
     assert entries <= targets
-    assert not {"gui_test", "compaction_test"} & entries
+    assert not {"gui_test", "storage_test"} & entries
 
 
 def test_a_change_of_a_command_runs_no_scenario(chosen):
@@ -38,7 +38,7 @@ def test_a_change_of_a_command_runs_no_scenario(chosen):
 
 @pytest.mark.parametrize(("path", "entries", "system"), [
     ("scenarios/lessons/acks.scenario", {"scenarios_test"}, set()),
-    ("tests/core/log/epoch_cache_test.cpp", {"epoch_cache_test", "tidy_test"}, set()),
+    ("tests/core/log/epoch_cache_test.cpp", {"storage_test", "tidy_test"}, set()),
     ("tests/system/storage/test_locks.py", set(), {"tests/system/storage/test_locks.py"}),
     ("tests/system/harness/cluster.py", set(), {"tests/system"}),
     ("README.md", set(), {"tests/system/docs", "tests/system/cli/test_reference.py"}),

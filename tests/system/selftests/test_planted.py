@@ -76,7 +76,7 @@ def test_names_are_unique():
 def test_every_room_has_a_mutant_and_its_tests_exist():
     assert {Mutant(*one).room for one in rooms.MUTANTS.values()} == set(rooms.ROOMS)
     for room in rooms.ROOMS.values():
-        assert (ROOT / room.tests / "CMakeLists.txt").exists()
+        assert any((ROOT / room.tests).rglob("*_test.cpp"))
         for swarm in room.swarms:
             assert (ROOT / finders.swarm_arguments(swarm)[1]).exists()
 

@@ -42,18 +42,19 @@ class World(NamedTuple):
 
 
 @functools.cache
-def hashes(world, seeds):
+def hashes(world, seeds, names):
     """The lines NAME SEED HASH."""
-    found = world.run("--hashes", seeds).splitlines()
+    found = world.run("--hashes", seeds, *names).splitlines()
     assert found
     return found
 
 
-def difference(left, right, seeds, folder):
+def difference(left, right, seeds, folder, names=()):
     """Repeats the first run that differs, with traces, and describes it. None if all are equal."""
-    if hashes(left, seeds) == hashes(right, seeds):
+    lefts, rights = hashes(left, seeds, names), hashes(right, seeds, names)
+    if lefts == rights:
         return None
-    scenario, seed, *_ = min(set(hashes(left, seeds)) ^ set(hashes(right, seeds))).split()
+    scenario, seed, *_ = min(set(lefts) ^ set(rights)).split()
     traces = folder / "left.trace", folder / "right.trace"
     for world, trace in zip((left, right), traces):
         world.run("--trace", scenario, seed, trace)
@@ -99,7 +100,7 @@ def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name
 
 @pytest.mark.quick
 def test_a_difference_is_named_by_its_first_event(plain, tmp_path):
-    found = difference(plain, World(plain.program, "shifted"), 1, tmp_path)
+    found = difference(plain, World(plain.program, "shifted"), 1, tmp_path, ("lessons/power-loss.scenario",))
 
     assert found, "other seeds have the same hashes"
     for words in ("(shifted) differs in", "equal events, then:", "  left ", "  right "):

@@ -13,9 +13,9 @@ using protocol::ElectionType;
 using protocol::WireError;
 using testing::ElementsAre;
 
-constexpr NodeId one{1};
-constexpr NodeId two{2};
-constexpr NodeId three{3};
+constexpr NodeId broker_1{1};
+constexpr NodeId broker_2{2};
+constexpr NodeId broker_3{3};
 
 // Partitions 0 and 1 are led by node 2, partition 2 by its preferred leader, partition 3 by none.
 // Node 3 is down.
@@ -24,24 +24,25 @@ ElectionScene scene(ElectionType type) {
         PartitionView view;
         view.leader = leader;
         view.replicas = std::move(replicas);
-        view.isr = {two};
+        view.isr = {broker_2};
         return view;
     };
     client::TopicView topic{.name = "orders", .id = {}, .partitions = {}};
-    topic.partitions = {{PartitionIndex(0), partition(two, {one, two})},
-                        {PartitionIndex(1), partition(two, {three, two})},
-                        {PartitionIndex(2), partition(two, {two, one})},
-                        {PartitionIndex(3), partition(no_node, {three})}};
-    return {.type = type, .topics = {topic}, .alive = {one, two}};
+    topic.partitions = {{PartitionIndex(0), partition(broker_2, {broker_1, broker_2})},
+                        {PartitionIndex(1), partition(broker_2, {broker_3, broker_2})},
+                        {PartitionIndex(2), partition(broker_2, {broker_2, broker_1})},
+                        {PartitionIndex(3), partition(no_node, {broker_3})}};
+    return {.type = type, .topics = {topic}, .alive = {broker_1, broker_2}};
 }
 
-TopicPartition orders(std::int32_t index) {
+TopicPartition partition_of_orders(std::int32_t index) {
     return {"orders", PartitionIndex(index)};
 }
 
 TEST(ElectionReportTest, NamesOldAndNewLeaders) {
-    const auto report =
-        report_election(scene(ElectionType::preferred), {orders(0), orders(2)}, {{orders(0), {}}});
+    const auto report = report_election(scene(ElectionType::preferred),
+                                        {partition_of_orders(0), partition_of_orders(2)},
+                                        {{partition_of_orders(0), {}}});
 
     EXPECT_THAT(
         election_text(ElectionType::preferred, report),
@@ -52,9 +53,10 @@ TEST(ElectionReportTest, NamesOldAndNewLeaders) {
 TEST(ElectionReportTest, ExplainsWhyThePreferredLeaderCannotLead) {
     const client::PartitionResult refusal{WireError::preferred_leader_not_available, ""};
 
-    const auto report = report_election(scene(ElectionType::preferred),
-                                        {orders(0), orders(1)},
-                                        {{orders(0), refusal}, {orders(1), refusal}});
+    const auto report =
+        report_election(scene(ElectionType::preferred),
+                        {partition_of_orders(0), partition_of_orders(1)},
+                        {{partition_of_orders(0), refusal}, {partition_of_orders(1), refusal}});
 
     EXPECT_THAT(
         election_text(ElectionType::preferred, report),
@@ -67,11 +69,11 @@ TEST(ElectionReportTest, ExplainsWhyThePreferredLeaderCannotLead) {
 }
 
 TEST(ElectionReportTest, ExplainsFailedUncleanElections) {
-    const auto report =
-        report_election(scene(ElectionType::unclean),
-                        {orders(0), orders(3)},
-                        {{orders(0), {WireError::election_not_needed, ""}},
-                         {orders(3), {WireError::eligible_leaders_not_available, ""}}});
+    const auto report = report_election(
+        scene(ElectionType::unclean),
+        {partition_of_orders(0), partition_of_orders(3)},
+        {{partition_of_orders(0), {WireError::election_not_needed, ""}},
+         {partition_of_orders(3), {WireError::eligible_leaders_not_available, ""}}});
 
     EXPECT_THAT(
         election_text(ElectionType::unclean, report),

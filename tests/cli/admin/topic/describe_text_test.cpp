@@ -9,17 +9,17 @@ namespace {
 
 using testing::ElementsAre;
 
-constexpr NodeId one{1};
-constexpr NodeId two{2};
-constexpr NodeId three{3};
+constexpr NodeId node_1{1};
+constexpr NodeId node_2{2};
+constexpr NodeId node_3{3};
 
 PartitionFacts healthy() {
     PartitionFacts facts{.partition = {"orders", PartitionIndex(0)}};
-    facts.view.leader = one;
+    facts.view.leader = node_1;
     facts.view.leader_epoch = LeaderEpoch(4);
-    facts.view.replicas = {one, two, three};
-    facts.view.isr = {one, two, three};
-    facts.lags = {{one, 0}, {two, 0}, {three, 0}};
+    facts.view.replicas = {node_1, node_2, node_3};
+    facts.view.isr = {node_1, node_2, node_3};
+    facts.lags = {{node_1, 0}, {node_2, 0}, {node_3, 0}};
     facts.min_isr = 2;
     return facts;
 }
@@ -27,9 +27,9 @@ PartitionFacts healthy() {
 PartitionFacts behind() {
     PartitionFacts facts = healthy();
     facts.partition.partition = PartitionIndex(1);
-    facts.view.isr = {one};
-    facts.sets.elr = {two};
-    facts.lags = {{one, 0}, {two, 1200}};  // node 3 does not respond
+    facts.view.isr = {node_1};
+    facts.sets.elr = {node_2};
+    facts.lags = {{node_1, 0}, {node_2, 1200}};  // node 3 does not respond
     return facts;
 }
 
@@ -53,11 +53,11 @@ TEST(DescribeTextTest, ShowsPartitionsWithoutALeader) {
 
 TEST(DescribeTextTest, DoesNotMissReplicasThatAreStillBeingAdded) {
     PartitionFacts facts = healthy();
-    facts.view.isr = {one, two};
+    facts.view.isr = {node_1, node_2};
     EXPECT_TRUE(is_under_replicated(facts));
     EXPECT_TRUE(is_at_min_isr(facts));
 
-    facts.reassignment = {.replicas = {one, two, three}, .adding = {three}, .removing = {}};
+    facts.reassignment = {.replicas = {node_1, node_2, node_3}, .adding = {node_3}, .removing = {}};
 
     EXPECT_FALSE(is_under_replicated(facts));
     EXPECT_THAT(partition_table({facts}, PartitionLabel::index).back(),
@@ -83,8 +83,8 @@ TEST(DescribeTextTest, ShowsTheOffsetsOnEachTier) {
 
 TEST(DescribeTextTest, WritesUnknownLagsAsNull) {
     PartitionFacts facts = behind();
-    facts.lags[three] = std::nullopt;
-    facts.sizes[one] = 77;
+    facts.lags[node_3] = std::nullopt;
+    facts.sizes[node_1] = 77;
 
     const Json json = json_of(facts);
 

@@ -16,7 +16,7 @@ namespace {
 
 using protocol::WireError;
 
-class Host final : public sim::Program {
+class AdminHost final : public sim::Program {
 public:
     void start() override {}
 };
@@ -63,7 +63,7 @@ protected:
             into.clear();
             for (const runtime::Runtime& one : given)
                 into.push_back(one);
-            return std::make_unique<Host>();
+            return std::make_unique<AdminHost>();
         });
         world_.start(node);
     }

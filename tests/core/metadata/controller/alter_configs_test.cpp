@@ -17,7 +17,7 @@ constexpr auto remove = ConfigOperation::remove;
 constexpr auto append = ConfigOperation::append;
 constexpr auto subtract = ConfigOperation::subtract;
 
-Resource topic(std::vector<Change> changes, const std::string& name = "full") {
+Resource topic_resource(std::vector<Change> changes, const std::string& name = "full") {
     return {ConfigResourceType::topic, name, std::move(changes)};
 }
 
@@ -25,39 +25,43 @@ Resource broker(std::vector<Change> changes, const std::string& name = "") {
     return {ConfigResourceType::broker, name, std::move(changes)};
 }
 
-struct Case {
+struct ConfigCase {
     const char* what;
     Resource resource;
     WireError error;
 };
 
-std::vector<Case> cases() {
+std::vector<ConfigCase> cases() {
     constexpr auto invalid_config = WireError::invalid_config;
     constexpr auto invalid_request = WireError::invalid_request;
     constexpr auto none = WireError::none;
     const auto nine = static_cast<ConfigOperation>(9);
     const auto type_99 = static_cast<ConfigResourceType>(99);
     return {
-        {"invalid value", topic({{"retention.ms", set, "abc"}}), invalid_config},
-        {"operation 9", topic({{"retention.ms", nine, "1"}}), WireError::unknown_server_error},
-        {"append to no list", topic({{"retention.ms", append, "1"}}), invalid_config},
-        {"append to a list", topic({{"cleanup.policy", append, "compact"}}), none},
-        {"subtract the absent", topic({{"cleanup.policy", subtract, "compact"}}), none},
-        {"subtract the only one", topic({{"cleanup.policy", subtract, "delete"}}), none},
-        {"unknown key", topic({{"nosuch.key", set, "1"}}), invalid_config},
-        {"null value", topic({{"retention.ms", set, std::nullopt}}), invalid_request},
-        {"remove what is not set", topic({{"retention.ms", remove, std::nullopt}}), none},
+        {"invalid value", topic_resource({{"retention.ms", set, "abc"}}), invalid_config},
+        {"operation 9",
+         topic_resource({{"retention.ms", nine, "1"}}),
+         WireError::unknown_server_error},
+        {"append to no list", topic_resource({{"retention.ms", append, "1"}}), invalid_config},
+        {"append to a list", topic_resource({{"cleanup.policy", append, "compact"}}), none},
+        {"subtract the absent", topic_resource({{"cleanup.policy", subtract, "compact"}}), none},
+        {"subtract the only one", topic_resource({{"cleanup.policy", subtract, "delete"}}), none},
+        {"unknown key", topic_resource({{"nosuch.key", set, "1"}}), invalid_config},
+        {"null value", topic_resource({{"retention.ms", set, std::nullopt}}), invalid_request},
+        {"remove what is not set", topic_resource({{"retention.ms", remove, std::nullopt}}), none},
         {"same key twice",
-         topic({{"retention.ms", set, "1"}, {"retention.ms", remove, std::nullopt}}),
+         topic_resource({{"retention.ms", set, "1"}, {"retention.ms", remove, std::nullopt}}),
          invalid_request},
-        {"no configs", topic({}), none},
+        {"no configs", topic_resource({}), none},
         {"unknown topic",
-         topic({{"retention.ms", set, "1"}}, "nosuch"),
+         topic_resource({{"retention.ms", set, "1"}}, "nosuch"),
          WireError::unknown_topic_or_partition},
         {"segment.bytes below the minimum",
-         topic({{"segment.bytes", set, "1000"}}),
+         topic_resource({{"segment.bytes", set, "1000"}}),
          invalid_config},
-        {"min.insync.replicas 0", topic({{"min.insync.replicas", set, "0"}}), invalid_config},
+        {"min.insync.replicas 0",
+         topic_resource({{"min.insync.replicas", set, "0"}}),
+         invalid_config},
         {"read-only", broker({{"node.id", set, "2"}}, "1"), invalid_request},
         {"read-only, for all", broker({{"log.dirs", set, "x"}}), invalid_request},
         {"unknown broker key", broker({{"nosuch.key", set, "1"}}), none},
@@ -77,7 +81,7 @@ WireError ask(ControllerLab& lab, std::vector<Resource> resources, bool validate
 }
 
 TEST(AlterConfigsTest, AnswersAsKafkaDoes) {
-    for (const Case& one : cases()) {
+    for (const ConfigCase& one : cases()) {
         ControllerLab lab;
         lab.create("full");
 
@@ -111,7 +115,7 @@ TEST(AlterConfigsTest, AcceptsValuesForAllRegisteredNodes) {
 TEST(AlterConfigsTest, RejectsADuplicateResource) {
     ControllerLab lab;
     lab.create("full");
-    const Resource resource = topic({{"retention.ms", set, "5000"}});
+    const Resource resource = topic_resource({{"retention.ms", set, "5000"}});
 
     EXPECT_EQ(ask(lab, {resource, resource}), WireError::invalid_request);
     EXPECT_TRUE(lab.last.records.empty());
@@ -150,14 +154,14 @@ TEST(AlterConfigsTest, SetsAppendsSubtractsAndRemoves) {
     lab.create("full");
     const auto values = [&] { return lab.image().configs_of({ConfigResourceType::topic, "full"}); };
 
-    ask(lab, {topic({{"retention.ms", set, "5"}, {"cleanup.policy", append, "compact"}})});
+    ask(lab, {topic_resource({{"retention.ms", set, "5"}, {"cleanup.policy", append, "compact"}})});
     EXPECT_EQ(values(),
               (ConfigValues{{"cleanup.policy", "delete,compact"}, {"retention.ms", "5"}}));
 
-    ask(lab, {topic({{"cleanup.policy", subtract, "delete"}})});
+    ask(lab, {topic_resource({{"cleanup.policy", subtract, "delete"}})});
     EXPECT_EQ(values().at("cleanup.policy"), "compact");
 
-    ask(lab, {topic({{"retention.ms", remove, std::nullopt}})});
+    ask(lab, {topic_resource({{"retention.ms", remove, std::nullopt}})});
     EXPECT_FALSE(values().contains("retention.ms"));
 }
 
@@ -169,8 +173,9 @@ TEST(AlterConfigsTest, ChangesALongListInLinearTime) {
     for (int i = 0; i < 300'000; ++i)
         words += std::to_string(i) + ",";
 
-    EXPECT_EQ(ask(lab, {topic({{"cleanup.policy", append, words}})}), WireError::invalid_config);
-    EXPECT_EQ(ask(lab, {topic({{"cleanup.policy", subtract, words}})}), WireError::none);
+    EXPECT_EQ(ask(lab, {topic_resource({{"cleanup.policy", append, words}})}),
+              WireError::invalid_config);
+    EXPECT_EQ(ask(lab, {topic_resource({{"cleanup.policy", subtract, words}})}), WireError::none);
 }
 
 // Both lists fit a string, but the combined one does not.
@@ -185,20 +190,21 @@ TEST(AlterConfigsTest, RejectsAListThatExceedsTheLimitOfStrings) {
         return words;
     };
 
-    EXPECT_EQ(ask(lab, {topic({{key, append, replicas(10'000)}})}), WireError::none);
-    EXPECT_EQ(ask(lab, {topic({{key, append, replicas(20'000)}})}), WireError::invalid_config);
+    EXPECT_EQ(ask(lab, {topic_resource({{key, append, replicas(10'000)}})}), WireError::none);
+    EXPECT_EQ(ask(lab, {topic_resource({{key, append, replicas(20'000)}})}),
+              WireError::invalid_config);
     EXPECT_TRUE(lab.last.records.empty());
 }
 
 TEST(AlterConfigsTest, WritesOnlyChangedValues) {
     ControllerLab lab;
     lab.create("full");
-    ask(lab, {topic({{"retention.ms", set, "5"}})});
+    ask(lab, {topic_resource({{"retention.ms", set, "5"}})});
 
-    ask(lab, {topic({{"retention.ms", set, "5"}})});
+    ask(lab, {topic_resource({{"retention.ms", set, "5"}})});
     EXPECT_TRUE(lab.last.records.empty());
 
-    ask(lab, {topic({{"retention.ms", set, "6"}})}, true);
+    ask(lab, {topic_resource({{"retention.ms", set, "6"}})}, true);
     EXPECT_TRUE(lab.last.records.empty());
 }
 

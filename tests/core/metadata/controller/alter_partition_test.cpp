@@ -2,6 +2,7 @@
 
 #include "core/metadata/driver/controller_shard.hpp"
 #include "tests/core/metadata/cluster_lab.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gmock/gmock.h>
 
@@ -14,10 +15,6 @@ using protocol::ElectionType;
 using protocol::WireError;
 using testing::ElementsAre;
 using testing::IsEmpty;
-
-constexpr NodeId one{1};
-constexpr NodeId two{2};
-constexpr NodeId three{3};
 
 class PartitionsTest : public testing::Test {
 protected:
@@ -144,7 +141,7 @@ TEST_F(PartitionsTest, AskingForThePresentIsrRevokesADelayedRequest) {
     lab_.beat(3);
 
     EXPECT_EQ(lab_.alter_error(delayed), WireError::invalid_update_version);
-    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(one, two));
+    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(broker_1, broker_2));
 }
 
 TEST_F(PartitionsTest, AnAcceptedRepetitionKeepsThePartitionEpoch) {
@@ -166,7 +163,7 @@ TEST_F(PartitionsTest, AnAcceptedRepetitionKeepsThePartitionEpoch) {
 
 TEST_F(PartitionsTest, AcceptsAnEmptyAlterPartition) {
     protocol::AlterPartitionRequest request;
-    request.broker_id = one;
+    request.broker_id = broker_1;
     request.broker_epoch = BrokerEpoch(12'345);
 
     EXPECT_EQ(lab_.alter(request).error_code, WireError::none);
@@ -186,8 +183,8 @@ TEST_F(PartitionsTest, ReturnsTheNewStateToTheLeader) {
     const auto response = lab_.alter(lab_.in_sync("t", {1, 2}));
 
     const auto& answer = response.topics.at(0).partitions.at(0);
-    EXPECT_EQ(answer.leader_id, one);
-    EXPECT_THAT(answer.isr, ElementsAre(one, two));
+    EXPECT_EQ(answer.leader_id, broker_1);
+    EXPECT_THAT(answer.isr, ElementsAre(broker_1, broker_2));
     EXPECT_EQ(answer.partition_epoch, 1);
     EXPECT_EQ(answer.leader_epoch, LeaderEpoch(0));
 }
@@ -250,7 +247,7 @@ TEST_F(PartitionsTest, ElectsLeadersLikeKafka) {
         const bool is_type_wrong = row.error == WireError::invalid_request;
         EXPECT_EQ(response.error_code, is_type_wrong ? row.error : WireError::none) << row.what;
     }
-    EXPECT_EQ(lab_.partition("t").leader, one);
+    EXPECT_EQ(lab_.partition("t").leader, broker_1);
 }
 
 TEST_F(PartitionsTest, ElectsOneLeaderForAPartitionThatIsListedTwice) {
@@ -269,7 +266,7 @@ TEST_F(PartitionsTest, ElectsOneLeaderForAPartitionThatIsListedTwice) {
     EXPECT_EQ(results.at(0).partition_result.at(0).error_code, WireError::none);
     EXPECT_EQ(results.at(0).partition_result.at(1).error_code, WireError::election_not_needed);
     EXPECT_EQ(results.at(1).partition_result.at(0).error_code, WireError::election_not_needed);
-    EXPECT_EQ(lab_.partition("t").leader, one);
+    EXPECT_EQ(lab_.partition("t").leader, broker_1);
     EXPECT_EQ(lab_.partition("t").leader_epoch, LeaderEpoch(before.leader_epoch.value() + 1));
 }
 
@@ -304,13 +301,13 @@ TEST_F(PeriodicTest, MovesLeadersBackPeriodically) {
     lab_.fence(1);
     lab_.beat(1);
     lab_.alter(lab_.in_sync("t", {2, 1}));
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
 
     lab_.pass(Duration::seconds(299));
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
     lab_.pass(Duration::seconds(1));
 
-    EXPECT_EQ(lab_.partition("t").leader, one);
+    EXPECT_EQ(lab_.partition("t").leader, broker_1);
 }
 
 TEST_F(PeriodicTest, LooksOnlyAtTopicsThatLackAPreferredLeader) {
@@ -348,8 +345,8 @@ TEST_F(PeriodicTest, ElectsUncleanlyOnlyIfEnabled) {
     lab_.pass(Duration::seconds(300));
 
     EXPECT_EQ(lab_.partition("careful").leader, no_node);
-    EXPECT_EQ(lab_.partition("careless").leader, two);
-    EXPECT_THAT(lab_.partition("careless").isr, ElementsAre(two));
+    EXPECT_EQ(lab_.partition("careless").leader, broker_2);
+    EXPECT_THAT(lab_.partition("careless").isr, ElementsAre(broker_2));
     EXPECT_EQ(lab_.partition("careless").leader_recovery_state, leader_recovering);
 }
 
@@ -372,7 +369,7 @@ TEST_F(CappedPeriodicTest, LimitsTheElectionsOfAPassAndContinuesAtOnce) {
 
     lab_.pass(Duration::seconds(300));
     for (const int index : {0, 1, 2, 3, 4})
-        EXPECT_EQ(lab_.partition("t", index).leader, one);
+        EXPECT_EQ(lab_.partition("t", index).leader, broker_1);
 }
 
 // topic: empty for all topics.
@@ -391,7 +388,7 @@ AlterConfigs new_min_isr(const std::string& topic, const std::string& value) {
 TEST_F(PartitionsTest, ANewMinInsyncReplicasClearsTheElr) {
     lab_.create("safe", {{1, 2}}, {{"min.insync.replicas", "2"}});
     lab_.fence(2);
-    ASSERT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(two));
+    ASSERT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(broker_2));
 
     lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("safe", "1"));
 
@@ -409,7 +406,7 @@ TEST_F(PartitionsTest, RejectsAnIsrFromALeaderThatHasNotSeenAHigherMinInsyncRepl
 
         EXPECT_EQ(lab_.alter_error(unaware), WireError::invalid_update_version);
         EXPECT_EQ(lab_.alter_error(lab_.in_sync(name, {1, 2})), WireError::none);
-        EXPECT_THAT(lab_.partition(name).eligible_leader_replicas, ElementsAre(three));
+        EXPECT_THAT(lab_.partition(name).eligible_leader_replicas, ElementsAre(broker_3));
     }
 }
 
@@ -451,20 +448,22 @@ TEST_F(PartitionsTest, APartitionWithoutLeaderKeepsItsElrUntilTheNextElection) {
         lab_.create("led", {{3, 1}}, {{"min.insync.replicas", "2"}});
         lab_.fence(1);
         lab_.fence(2);
-        ASSERT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(one, two));
-        ASSERT_THAT(lab_.partition("led").eligible_leader_replicas, ElementsAre(one));
+        ASSERT_THAT(lab_.partition("safe").eligible_leader_replicas,
+                    ElementsAre(broker_1, broker_2));
+        ASSERT_THAT(lab_.partition("led").eligible_leader_replicas, ElementsAre(broker_1));
 
         lab_.ask<protocol::IncrementalAlterConfigsResponse>(
             new_min_isr(changed, changed.empty() ? "3" : "1"));
 
-        EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(one, two));
+        EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas,
+                    ElementsAre(broker_1, broker_2));
         if (changed.empty()) {
             EXPECT_THAT(lab_.partition("led").eligible_leader_replicas, IsEmpty());
         }
         lab_.beat(1);
-        EXPECT_EQ(lab_.partition("safe").leader, one);
+        EXPECT_EQ(lab_.partition("safe").leader, broker_1);
         EXPECT_EQ(lab_.partition("safe").eligible_leader_replicas,
-                  changed.empty() ? std::vector<NodeId>{two} : std::vector<NodeId>{})
+                  changed.empty() ? std::vector<NodeId>{broker_2} : std::vector<NodeId>{})
             << "with a minimum of 1 it commits alone";
         lab_.beat(2);
         lab_.remove("safe");
@@ -502,25 +501,27 @@ protected:
 TEST_F(ReassignmentTest, RejectsASecondTargetForAPartitionInOneRequest) {
     protocol::AlterPartitionReassignmentsRequest request;
     request.topics.push_back(
-        {"t", {{PartitionIndex(0), std::vector{one}}, {PartitionIndex(0), std::vector{two}}}});
+        {"t",
+         {{PartitionIndex(0), std::vector{broker_1}}, {PartitionIndex(0), std::vector{broker_2}}}});
 
     const auto response = lab_.ask<protocol::AlterPartitionReassignmentsResponse>(request);
 
     const auto& partitions = response.responses.at(0).partitions;
     EXPECT_EQ(partitions.at(0).error_code, WireError::none);
     EXPECT_EQ(partitions.at(1).error_code, WireError::invalid_request);
-    EXPECT_EQ(lab_.partition("t").replicas, std::vector{one});
+    EXPECT_EQ(lab_.partition("t").replicas, std::vector{broker_1});
 }
 
 TEST_F(ReassignmentTest, AnswersAsKafkaDoes) {
     const NodeId nobody(9);
-    EXPECT_EQ(move("nosuch", std::vector{one}), WireError::unknown_topic_or_partition);
+    EXPECT_EQ(move("nosuch", std::vector{broker_1}), WireError::unknown_topic_or_partition);
     EXPECT_EQ(move("t", std::vector{nobody}), WireError::invalid_replica_assignment);
-    EXPECT_EQ(move("t", std::vector{one, one}), WireError::invalid_replica_assignment);
+    EXPECT_EQ(move("t", std::vector{broker_1, broker_1}), WireError::invalid_replica_assignment);
     EXPECT_EQ(move("t", std::vector<NodeId>{}), WireError::invalid_replica_assignment);
     EXPECT_EQ(move("t", std::nullopt), WireError::no_reassignment_in_progress);
-    EXPECT_EQ(move("t", std::vector{one, two}, false), WireError::invalid_replication_factor);
-    EXPECT_EQ(move("t", std::vector{one, two, three}), WireError::none);
+    EXPECT_EQ(move("t", std::vector{broker_1, broker_2}, false),
+              WireError::invalid_replication_factor);
+    EXPECT_EQ(move("t", std::vector{broker_1, broker_2, broker_3}), WireError::none);
     EXPECT_THAT(lab_.last.records, IsEmpty()) << "the replicas are the same";
     EXPECT_EQ(ongoing("nosuch"), 0U);
 }
@@ -528,38 +529,38 @@ TEST_F(ReassignmentTest, AnswersAsKafkaDoes) {
 TEST_F(ReassignmentTest, MovesAPartitionAndReturnsNewLeaderElected) {
     lab_.create("m", {{1, 2}});
 
-    EXPECT_EQ(move("m", std::vector{three, two}), WireError::none);
-    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(three, two, one));
-    EXPECT_THAT(lab_.partition("m").adding_replicas, ElementsAre(three));
-    EXPECT_THAT(lab_.partition("m").removing_replicas, ElementsAre(one));
+    EXPECT_EQ(move("m", std::vector{broker_3, broker_2}), WireError::none);
+    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(broker_3, broker_2, broker_1));
+    EXPECT_THAT(lab_.partition("m").adding_replicas, ElementsAre(broker_3));
+    EXPECT_THAT(lab_.partition("m").removing_replicas, ElementsAre(broker_1));
     EXPECT_EQ(ongoing("m"), 1U);
     EXPECT_EQ(ongoing(std::nullopt), 1U);
 
     // The report of leader 1 that 3 is in sync completes the reassignment, which removes 1.
     EXPECT_EQ(lab_.alter_error(lab_.in_sync("m", {1, 2, 3})), WireError::new_leader_elected);
-    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(three, two));
-    EXPECT_EQ(lab_.partition("m").leader, three);
+    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(broker_3, broker_2));
+    EXPECT_EQ(lab_.partition("m").leader, broker_3);
     EXPECT_EQ(ongoing("m"), 0U);
 }
 
 TEST_F(ReassignmentTest, CancellingRestoresTheOriginalReplicas) {
     lab_.create("m", {{1, 2}});
-    move("m", std::vector{three, one});
+    move("m", std::vector{broker_3, broker_1});
 
     EXPECT_EQ(move("m", std::nullopt), WireError::none);
 
-    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(one, two));
+    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(broker_1, broker_2));
     EXPECT_THAT(lab_.partition("m").adding_replicas, IsEmpty());
-    EXPECT_EQ(lab_.partition("m").leader, one);
+    EXPECT_EQ(lab_.partition("m").leader, broker_1);
 }
 
 // From {1} to {3,2}: when the reassignment is cancelled, only 3 is in sync.
 TEST_F(ReassignmentTest, RejectsACancellationThatWouldLoseData) {
     lab_.create("m", {{1}});
-    move("m", std::vector{three, two});
+    move("m", std::vector{broker_3, broker_2});
     lab_.alter(lab_.in_sync("m", {1, 3}));
     lab_.fence(1);
-    ASSERT_THAT(lab_.partition("m").isr, ElementsAre(three));
+    ASSERT_THAT(lab_.partition("m").isr, ElementsAre(broker_3));
 
     EXPECT_EQ(move("m", std::nullopt), WireError::invalid_replica_assignment);
     lab_.fence(3);
@@ -572,13 +573,13 @@ TEST_F(ReassignmentTest, RejectsACancellationThatWouldLoseData) {
 TEST_F(ReassignmentTest, ANewTargetReplacesThePreviousOne) {
     lab_.start(4);
     lab_.create("m", {{1, 2}});
-    move("m", std::vector{three, two});
+    move("m", std::vector{broker_3, broker_2});
 
-    move("m", std::vector{NodeId(4), two});
+    move("m", std::vector{NodeId(4), broker_2});
 
-    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(NodeId(4), two, three, one));
+    EXPECT_THAT(lab_.partition("m").replicas, ElementsAre(NodeId(4), broker_2, broker_3, broker_1));
     EXPECT_THAT(lab_.partition("m").adding_replicas, ElementsAre(NodeId(4)));
-    EXPECT_THAT(lab_.partition("m").removing_replicas, ElementsAre(three, one));
+    EXPECT_THAT(lab_.partition("m").removing_replicas, ElementsAre(broker_3, broker_1));
 }
 
 // ------------------------------------------------------------------------------------------
@@ -654,19 +655,19 @@ TEST_F(PartitionsTest, ANewMinInsyncReplicasKeepsTheLastKnownLeader) {
     lab_.ask<protocol::IncrementalAlterConfigsResponse>(new_min_isr("alone", "2"));
     lab_.beat(1);
 
-    EXPECT_EQ(lab_.partition("alone").leader, one);
+    EXPECT_EQ(lab_.partition("alone").leader, broker_1);
 }
 
 TEST_F(ReassignmentTest, WaitsForARemainingReplicaOnlyIfFewerRemain) {
     lab_.create("swapped", {{1, 3}});
     lab_.fence(3);
 
-    move("t", std::vector{two, three});
-    move("swapped", std::vector{two, three});
+    move("t", std::vector{broker_2, broker_3});
+    move("swapped", std::vector{broker_2, broker_3});
     lab_.alter(lab_.in_sync("swapped", {1, 2}));
 
     EXPECT_EQ(ongoing("t"), 1U);
-    EXPECT_THAT(lab_.partition("swapped").replicas, ElementsAre(two, three));
+    EXPECT_THAT(lab_.partition("swapped").replicas, ElementsAre(broker_2, broker_3));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "core/metadata/controller/choose_leader.hpp"
 
 #include "core/metadata/image/node_sets.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
@@ -9,13 +10,6 @@
 
 namespace glasslog::metadata {
 namespace {
-
-std::vector<NodeId> nodes(std::initializer_list<int> ids) {
-    std::vector<NodeId> all;
-    for (const int id : ids)
-        all.emplace_back(id);
-    return all;
-}
 
 struct Row {
     const char* why;

@@ -41,20 +41,21 @@ std::vector<std::string> words(const std::vector<DecisionBatch>& batches) {
 }
 
 constexpr std::int16_t newest = 30;
-constexpr BatchLimits three{.records_max = 3};
+constexpr BatchLimits three_records{.records_max = 3};
 
 TEST(DecisionBatchesTest, MakesNoBatchWithoutRecords) {
-    EXPECT_TRUE(batches_of({}, newest, three).empty());
+    EXPECT_TRUE(batches_of({}, newest, three_records).empty());
 }
 
 TEST(DecisionBatchesTest, MakesOneBatchIfTheRecordsFit) {
-    EXPECT_THAT(words(batches_of(topics({"a", "b", "c"}), newest, three)), ElementsAre("abc"));
+    EXPECT_THAT(words(batches_of(topics({"a", "b", "c"}), newest, three_records)),
+                ElementsAre("abc"));
 }
 
 TEST(DecisionBatchesTest, MakesATransactionOtherwise) {
-    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), newest, three)),
+    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), newest, three_records)),
                 ElementsAre("(ab", "cd)"));
-    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d", "e"}), newest, three)),
+    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d", "e"}), newest, three_records)),
                 ElementsAre("(ab", "cde", ")"));
 }
 
@@ -72,9 +73,9 @@ TEST(DecisionBatchesTest, LimitsTheBytesOfABatch) {
 
 // 3.6-IV0 has no transactions: each batch takes effect on its own.
 TEST(DecisionBatchesTest, MakesNoTransactionForOldMetadataVersions) {
-    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), 12, three)),
+    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), 12, three_records)),
                 ElementsAre("abc", "d"));
-    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), 13, three)),
+    EXPECT_THAT(words(batches_of(topics({"a", "b", "c", "d"}), 13, three_records)),
                 ElementsAre("(ab", "cd)"));
 }
 

@@ -11,25 +11,27 @@
 namespace glasslog::metadata::test {
 namespace {
 
-int any(int begin, int end) {
+int any_between(int begin, int end) {
     return *rc::gen::inRange(begin, end);
 }
 
-const std::string topic = "t";
+const std::string durable_topic = "t";
 
 class CommittingCluster {
 public:
     explicit CommittingCluster(const Rules& rules = {}) : lab_(rules, false) {
         for (const int id : {1, 2, 3, 4})
             lab_.start(id);
-        min_isr_ = static_cast<std::size_t>(any(1, 4));
-        lab_.create(topic, {{1, 2, 3}}, {{"min.insync.replicas", std::to_string(min_isr_)}});
+        min_isr_ = static_cast<std::size_t>(any_between(1, 4));
+        lab_.create(durable_topic,
+                    {{1, 2, 3}},
+                    {{"min.insync.replicas", std::to_string(min_isr_)}});
     }
 
     void step() {
         const LeaderEpoch epoch = state().leader_epoch;
-        const int id = any(1, 5);
-        switch (any(0, 11)) {
+        const int id = any_between(1, 5);
+        switch (any_between(0, 11)) {
             case 0:
             case 1:
                 commit();
@@ -55,7 +57,8 @@ public:
                 move();
                 break;
             default:
-                any(0, 2) == 0 ? lab_.fail_over() : lab_.pass(Duration::seconds(any(1, 400)));
+                any_between(0, 2) == 0 ? lab_.fail_over()
+                                       : lab_.pass(Duration::seconds(any_between(1, 400)));
                 break;
         }
         const PartitionState now = state();
@@ -81,7 +84,7 @@ public:
     int committed() const { return committed_; }
 
 private:
-    PartitionState state() const { return lab_.partition(topic); }
+    PartitionState state() const { return lab_.partition(durable_topic); }
 
     void commit() {
         const PartitionState now = state();
@@ -100,9 +103,9 @@ private:
         for (const NodeId node : now.replicas) {
             const Broker* broker = lab_.image().find_broker(node);
             const bool may = broker != nullptr && !broker->is_fenced;
-            if (node == now.leader || (may && any(0, 3) != 0)) isr.push_back(node.value());
+            if (node == now.leader || (may && any_between(0, 3) != 0)) isr.push_back(node.value());
         }
-        lab_.alter(lab_.in_sync(topic, isr));
+        lab_.alter(lab_.in_sync(durable_topic, isr));
         for (const NodeId node : state().isr) {
             if (!contains(now.isr, node)) log_end_[node] = log_end_[now.leader];
         }
@@ -117,27 +120,27 @@ private:
     // The process ends, cleanly or with the loss of unsynced records. It can be in the ISR when it
     // registers again.
     void restart(int id) {
-        any(0, 2) == 0 ? lab_.fence(id) : lab_.disconnect(id);
+        any_between(0, 2) == 0 ? lab_.fence(id) : lab_.disconnect(id);
         auto request = lab_.registration(id, ++incarnation_);
-        const bool is_clean = any(0, 2) == 0;
+        const bool is_clean = any_between(0, 2) == 0;
         if (!is_clean) {
             request.previous_broker_epoch = no_broker_epoch;
-            log_end_[NodeId(id)] = any(0, log_end_[NodeId(id)] + 1);
+            log_end_[NodeId(id)] = any_between(0, log_end_[NodeId(id)] + 1);
         }
         lab_.enroll(request);
-        if (any(0, 2) == 0) lab_.beat(id);
+        if (any_between(0, 2) == 0) lab_.beat(id);
     }
 
     void move() {
         protocol::AlterPartitionReassignmentsRequest request;
         std::optional<std::vector<NodeId>> target;
-        if (any(0, 3) != 0) {
+        if (any_between(0, 3) != 0) {
             target.emplace();
             for (int id = 1; id < 5; ++id) {
-                if (any(0, 2) == 0) target->emplace_back(id);
+                if (any_between(0, 2) == 0) target->emplace_back(id);
             }
         }
-        request.topics.push_back({topic, {{PartitionIndex(0), std::move(target)}}});
+        request.topics.push_back({durable_topic, {{PartitionIndex(0), std::move(target)}}});
         lab_.ask<protocol::AlterPartitionReassignmentsResponse>(request);
         // A removed replica has no log.
         for (int id = 1; id < 5; ++id) {

@@ -3,6 +3,7 @@
 #include "core/metadata/controller/elr.hpp"
 
 #include "core/metadata/image/node_sets.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -16,13 +17,6 @@ namespace {
 
 using testing::ElementsAre;
 using testing::IsEmpty;
-
-std::vector<NodeId> nodes(std::initializer_list<int> ids) {
-    std::vector<NodeId> all;
-    for (const int id : ids)
-        all.emplace_back(id);
-    return all;
-}
 
 TEST(ElrTest, ReplicasThatLeaveBelowTheMinimumStayEligible) {
     struct Row {

@@ -3,6 +3,7 @@
 
 #include "core/metadata/image/features.hpp"
 #include "tests/core/metadata/cluster_lab.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gmock/gmock.h>
 
@@ -14,10 +15,6 @@ namespace {
 using protocol::WireError;
 using testing::ElementsAre;
 using testing::IsEmpty;
-
-constexpr NodeId one{1};
-constexpr NodeId two{2};
-constexpr NodeId three{3};
 
 std::vector<std::string> names_of(const std::vector<Record>& records) {
     std::vector<std::string> names;
@@ -41,7 +38,7 @@ TEST(MembershipTest, RejectsRegistrationsLikeKafka) {
          [](Request& r) { r.cluster_id = "x"; },
          WireError::inconsistent_cluster_id},
         {"a live broker of that id",
-         [](Request& r) { r.broker_id = one; },
+         [](Request& r) { r.broker_id = broker_1; },
          WireError::duplicate_broker_registration},
         {"a negative id",
          [](Request& r) { r.broker_id = no_node; },
@@ -113,7 +110,7 @@ TEST(MembershipTest, RejectsListenersThatNobodyCanUse) {
 TEST(MembershipTest, UnfencesANewBrokerWhenItHasReadItsRegistration) {
     ClusterLab lab;
     const auto epoch = lab.enroll(lab.registration(1, 1)).broker_epoch;
-    EXPECT_TRUE(lab.image().find_broker(one)->is_fenced);
+    EXPECT_TRUE(lab.image().find_broker(broker_1)->is_fenced);
 
     auto early = lab.heartbeat(1);
     early.current_metadata_offset = Offset(epoch.value() - 1);
@@ -129,7 +126,7 @@ TEST(MembershipTest, UnfencesANewBrokerWhenItHasReadItsRegistration) {
 
     const auto third = lab.beat(1);
     EXPECT_FALSE(third.is_fenced);
-    EXPECT_FALSE(lab.image().find_broker(one)->is_fenced);
+    EXPECT_FALSE(lab.image().find_broker(broker_1)->is_fenced);
 }
 
 TEST(MembershipTest, TheSameIncarnationKeepsEpochAndFlags) {
@@ -141,8 +138,8 @@ TEST(MembershipTest, TheSameIncarnationKeepsEpochAndFlags) {
     const auto response = lab.enroll(again);
 
     EXPECT_EQ(response.broker_epoch, lab.epoch_of(1));
-    EXPECT_FALSE(lab.image().find_broker(one)->is_fenced);
-    EXPECT_EQ(lab.image().find_broker(one)->endpoints[0].port, 9093);
+    EXPECT_FALSE(lab.image().find_broker(broker_1)->is_fenced);
+    EXPECT_EQ(lab.image().find_broker(broker_1)->endpoints[0].port, 9093);
 }
 
 TEST(MembershipTest, RejectsHeartbeatsOfUnknownIncarnations) {
@@ -180,14 +177,14 @@ protected:
 
 TEST_F(ClusterOfThree, FencesABrokerWhenItsSessionExpires) {
     pass(Duration::seconds(8), {2, 3});
-    EXPECT_FALSE(lab_.image().find_broker(one)->is_fenced);
+    EXPECT_FALSE(lab_.image().find_broker(broker_1)->is_fenced);
 
     pass(Duration::seconds(4), {2, 3});
 
-    EXPECT_TRUE(lab_.image().find_broker(one)->is_fenced);
-    EXPECT_EQ(lab_.partition("t").leader, two);
-    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(two, three));
-    EXPECT_THAT(lab_.partition("t", 1).isr, ElementsAre(two, three));
+    EXPECT_TRUE(lab_.image().find_broker(broker_1)->is_fenced);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
+    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(broker_2, broker_3));
+    EXPECT_THAT(lab_.partition("t", 1).isr, ElementsAre(broker_2, broker_3));
     EXPECT_EQ(lab_.partition("t", 1).leader_epoch, LeaderEpoch(0)) << "its leader is alive";
 }
 
@@ -201,7 +198,7 @@ TEST_F(ClusterOfThree, FencesNoBrokerBecauseTheControllerWasSuspended) {
     lab_.beat(1);
     lab_.beat(2);
     lab_.pass(Duration::seconds(9));
-    EXPECT_TRUE(lab_.image().find_broker(three)->is_fenced);
+    EXPECT_TRUE(lab_.image().find_broker(broker_3)->is_fenced);
 }
 
 TEST_F(ClusterOfThree, FencesASilentBrokerThoughEveryTimerFiresLate) {
@@ -210,7 +207,7 @@ TEST_F(ClusterOfThree, FencesASilentBrokerThoughEveryTimerFiresLate) {
         lab_.pass(Duration());
     }
 
-    EXPECT_TRUE(lab_.image().find_broker(three)->is_fenced);
+    EXPECT_TRUE(lab_.image().find_broker(broker_3)->is_fenced);
 }
 
 TEST_F(ClusterOfThree, FencingWritesPartitionsFirst) {
@@ -227,10 +224,10 @@ TEST_F(ClusterOfThree, AFailOverRestartsAllSessions) {
     lab_.fail_over();
 
     lab_.pass(Duration::seconds(8));
-    EXPECT_FALSE(lab_.image().find_broker(one)->is_fenced);
+    EXPECT_FALSE(lab_.image().find_broker(broker_1)->is_fenced);
 
     lab_.pass(Duration::seconds(1));
-    EXPECT_TRUE(lab_.image().find_broker(one)->is_fenced);
+    EXPECT_TRUE(lab_.image().find_broker(broker_1)->is_fenced);
 }
 
 TEST_F(ClusterOfThree, AFailOverDropsTheSessionsOfFencedBrokers) {
@@ -242,9 +239,9 @@ TEST_F(ClusterOfThree, AFailOverDropsTheSessionsOfFencedBrokers) {
 
 TEST_F(ClusterOfThree, FencesABrokerAtOnceWhenItsProcessEnds) {
     lab_.fence(1);
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
 
-    EXPECT_EQ(lab_.ask<FenceBrokerResponse>(FenceBroker{two, BrokerEpoch(1)}).error,
+    EXPECT_EQ(lab_.ask<FenceBrokerResponse>(FenceBroker{broker_2, BrokerEpoch(1)}).error,
               WireError::stale_broker_epoch);
     EXPECT_TRUE(lab_.last.records.empty());
 
@@ -267,11 +264,11 @@ TEST_F(ClusterOfThree, AnEmptyProcessAtItsAddressFencesABrokerThatIsNotConnected
     lab_.enroll(emptied);
     lab_.fail_over();
     lab_.enroll(elsewhere);
-    ASSERT_EQ(lab_.partition("t").leader, one);
+    ASSERT_EQ(lab_.partition("t").leader, broker_1);
 
     EXPECT_EQ(lab_.enroll(emptied).error_code, WireError::duplicate_broker_registration);
 
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
     EXPECT_EQ(lab_.enroll(emptied).error_code, WireError::duplicate_broker_registration);
     EXPECT_FALSE(lab_.beat(1).is_fenced);
 }
@@ -283,8 +280,8 @@ TEST_F(ClusterOfThree, AControlledShutdownMovesLeadersFirst) {
     auto answer = lab_.beat(bye);
     EXPECT_FALSE(answer.should_shut_down);
     EXPECT_EQ(names_of(lab_.last.records).front(), "BrokerRegistrationChangeRecord");
-    EXPECT_TRUE(lab_.image().find_broker(one)->is_in_controlled_shutdown);
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_TRUE(lab_.image().find_broker(broker_1)->is_in_controlled_shutdown);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
 
     answer = lab_.beat(bye);
     EXPECT_FALSE(answer.should_shut_down) << "the other brokers have not applied the new leaders";
@@ -294,7 +291,7 @@ TEST_F(ClusterOfThree, AControlledShutdownMovesLeadersFirst) {
     answer = lab_.beat(bye);
     EXPECT_TRUE(answer.should_shut_down);
     EXPECT_TRUE(answer.is_fenced);
-    EXPECT_TRUE(lab_.image().find_broker(one)->is_fenced);
+    EXPECT_TRUE(lab_.image().find_broker(broker_1)->is_fenced);
 }
 
 TEST_F(ClusterOfThree, AControlledShutdownWaitsUntilEveryBrokerHasAppliedItsLastRecord) {
@@ -315,17 +312,17 @@ TEST_F(ClusterOfThree, ABrokerWithoutLeadersStopsAtOnce) {
     bye.want_shut_down = true;
 
     EXPECT_TRUE(lab_.beat(bye).should_shut_down);
-    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(one, two));
+    EXPECT_THAT(lab_.partition("t").isr, ElementsAre(broker_1, broker_2));
 }
 
 TEST_F(ClusterOfThree, ACleanRestartKeepsAnEligibleReplicaEligible) {
     lab_.create("safe", {{1, 2}}, {{"min.insync.replicas", "2"}});
     lab_.fence(1);
-    EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(one));
+    EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(broker_1));
 
     lab_.enroll(lab_.registration(1, 50));
 
-    EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(one));
+    EXPECT_THAT(lab_.partition("safe").eligible_leader_replicas, ElementsAre(broker_1));
 }
 
 TEST_F(ClusterOfThree, AnUncleanRestartRemovesAReplicaFromTheElr) {
@@ -351,10 +348,10 @@ TEST_F(ClusterOfThree, AnUncleanRestartOfAReplicaInSyncDoesNotMakeItEligible) {
         EXPECT_EQ(lab_.enroll(request).error_code, WireError::none);
 
         const PartitionState partition = lab_.partition(topic);
-        EXPECT_EQ(partition.leader, two);
-        EXPECT_THAT(partition.isr, ElementsAre(two));
+        EXPECT_EQ(partition.leader, broker_2);
+        EXPECT_THAT(partition.isr, ElementsAre(broker_2));
         EXPECT_EQ(partition.eligible_leader_replicas,
-                  is_clean ? std::vector<NodeId>{one} : std::vector<NodeId>{});
+                  is_clean ? std::vector<NodeId>{broker_1} : std::vector<NodeId>{});
         lab_.beat(1);
     }
 }
@@ -363,24 +360,24 @@ TEST_F(ClusterOfThree, AnUncleanRestartOfAReplicaInSyncDoesNotMakeItEligible) {
 TEST_F(ClusterOfThree, TheLastLeaderCanLeadAfterAllReplicasLostTheirLogs) {
     lab_.create("safe", {{1}});
     lab_.fence(1);
-    EXPECT_THAT(lab_.partition("safe").last_known_elr, ElementsAre(one));
+    EXPECT_THAT(lab_.partition("safe").last_known_elr, ElementsAre(broker_1));
     auto unclean = lab_.registration(1, 50);
     unclean.previous_broker_epoch = no_broker_epoch;
     lab_.enroll(unclean);
 
     lab_.beat(1);
 
-    EXPECT_EQ(lab_.partition("safe").leader, one);
+    EXPECT_EQ(lab_.partition("safe").leader, broker_1);
     EXPECT_EQ(lab_.partition("safe").leader_recovery_state, leader_recovering);
 }
 
 TEST_F(ClusterOfThree, AnUnregisteredBrokerLeavesEveryInSyncSet) {
     protocol::UnregisterBrokerRequest request;
-    request.broker_id = one;
+    request.broker_id = broker_1;
 
     EXPECT_EQ(lab_.ask<protocol::UnregisterBrokerResponse>(request).error_code, WireError::none);
-    EXPECT_EQ(lab_.image().find_broker(one), nullptr);
-    EXPECT_EQ(lab_.partition("t").leader, two);
+    EXPECT_EQ(lab_.image().find_broker(broker_1), nullptr);
+    EXPECT_EQ(lab_.partition("t").leader, broker_2);
     EXPECT_EQ(lab_.ask<protocol::UnregisterBrokerResponse>(request).error_code,
               WireError::broker_id_not_registered);
 }
@@ -404,13 +401,13 @@ TEST_F(ClusterOfThree, ReplacesTheLeadersInAnOfflineDirectory) {
     broken.offline_log_dirs = {Uuid{9, 401}};
     lab_.beat(broken);
 
-    EXPECT_EQ(lab_.partition("d").leader, one);
+    EXPECT_EQ(lab_.partition("d").leader, broker_1);
     EXPECT_THAT(lab_.image().find_broker(NodeId(4))->log_directories, ElementsAre(Uuid{9, 402}));
 }
 
 TEST_F(ClusterOfThree, DirectoriesAreAssignedPartitionByPartition) {
     protocol::AssignReplicasToDirsRequest request;
-    request.broker_id = one;
+    request.broker_id = broker_1;
     request.broker_epoch = lab_.epoch_of(1);
     lab_.create("other", {{2}});
     const Uuid topic = lab_.image().find_topic("t")->id;
@@ -435,7 +432,7 @@ TEST_F(ClusterOfThree, DirectoriesAreAssignedPartitionByPartition) {
 // Both changes would be based on the same state: the replica would lie in the offline directory.
 TEST_F(ClusterOfThree, RejectsASecondDirectoryForAPartitionInOneRequest) {
     protocol::AssignReplicasToDirsRequest request;
-    request.broker_id = one;
+    request.broker_id = broker_1;
     request.broker_epoch = lab_.epoch_of(1);
     const Uuid topic = lab_.image().find_topic("t")->id;
     const PartitionState before = lab_.partition("t");
@@ -464,7 +461,7 @@ TEST_F(ClusterOfThree, ACordonedBrokerGetsNoNewReplicas) {
 
     for (const int index : {0, 1, 2, 3})
         EXPECT_THAT(lab_.partition("placed", index).replicas,
-                    testing::UnorderedElementsAre(two, three));
+                    testing::UnorderedElementsAre(broker_2, broker_3));
 }
 
 TEST_F(ClusterOfThree, ControllersAreRegistered) {
@@ -492,7 +489,7 @@ TEST_F(ClusterOfThree, ControllersAreRegistered) {
 
 TEST_F(ClusterOfThree, AllocatesBlocksOfProducerIdsToRegisteredBrokers) {
     protocol::AllocateProducerIdsRequest request;
-    request.broker_id = one;
+    request.broker_id = broker_1;
     request.broker_epoch = lab_.epoch_of(1);
 
     lab_.ask<protocol::AllocateProducerIdsResponse>(request);

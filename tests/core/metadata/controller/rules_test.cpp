@@ -3,6 +3,7 @@
 
 #include "core/metadata/image/node_sets.hpp"
 #include "tests/core/metadata/cluster_lab.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gmock/gmock.h>
 
@@ -13,9 +14,6 @@ namespace {
 
 using protocol::WireError;
 using testing::ElementsAre;
-
-constexpr NodeId one{1};
-constexpr NodeId two{2};
 
 // Three brokers, and a topic with three replicas and min.insync.replicas=2.
 class Story {
@@ -74,7 +72,7 @@ TEST(ControllerRulesTest, KeepingTheLeaderEpochAfterARemovalBreaksAnInvariant) {
         "leader-epochs",
         [](Story& story) {
             protocol::AlterPartitionReassignmentsRequest request;
-            request.topics.push_back({"t", {{PartitionIndex(0), std::vector{one, two}}}});
+            request.topics.push_back({"t", {{PartitionIndex(0), std::vector{broker_1, broker_2}}}});
             story.lab.ask<protocol::AlterPartitionReassignmentsResponse>(request);
         });
 }
@@ -84,7 +82,7 @@ TEST(ControllerRulesTest, AllocatingProducerIdsWithoutARecordBreaksAnInvariant) 
                    "producer-ids",
                    [](Story& story) {
                        protocol::AllocateProducerIdsRequest request;
-                       request.broker_id = one;
+                       request.broker_id = broker_1;
                        request.broker_epoch = story.lab.epoch_of(1);
                        story.lab.ask<protocol::AllocateProducerIdsResponse>(request);
                    });
@@ -145,10 +143,11 @@ TEST(ControllerRulesTest, TheLastMemberOfTheIsrCannotLeadAfterLosingItsLog) {
         return std::pair{first, story.lab.partition("t").leader};
     };
 
-    EXPECT_EQ(play({}), (std::pair{no_node, two})) << "waits for 2, which has all records";
-    EXPECT_EQ(play({.last_member = LastMemberRule::stays_in_sync}), (std::pair{one, one}));
+    EXPECT_EQ(play({}), (std::pair{no_node, broker_2})) << "waits for 2, which has all records";
+    EXPECT_EQ(play({.last_member = LastMemberRule::stays_in_sync}),
+              (std::pair{broker_1, broker_1}));
     EXPECT_EQ(play({.unclean_restart = UncleanRestartRule::keeps_eligibility}),
-              (std::pair{one, one}));
+              (std::pair{broker_1, broker_1}));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 // cases 216-273), and the records.
 
 #include "tests/core/metadata/controller_lab.hpp"
+#include "tests/core/metadata/node_ids.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -46,17 +47,16 @@ Wanted counted(std::int32_t partitions, std::int16_t factor) {
     return topic;
 }
 
-struct Case {
+struct TopicCase {
     const char* what;
     Wanted topic;
     WireError error;
 };
 
-const NodeId one(1);
 const NodeId nobody(9);
 
-std::vector<Case> creation_cases() {
-    Wanted both = assigned({{0, {one}}});
+std::vector<TopicCase> creation_cases() {
+    Wanted both = assigned({{0, {broker_1}}});
     both.num_partitions = 1;
     both.replication_factor = 1;
     Wanted twice = configured("retention.ms", "1");
@@ -70,12 +70,18 @@ std::vector<Case> creation_cases() {
         {"defaults", counted(-1, -1), WireError::none},
         {"a million partitions", counted(1'000'000, 1), WireError::policy_violation},
         {"counts and assignments", both, WireError::invalid_request},
-        {"assignment", assigned({{0, {one}}}), WireError::none},
+        {"assignment", assigned({{0, {broker_1}}}), WireError::none},
         {"unknown broker", assigned({{0, {nobody}}}), WireError::invalid_replica_assignment},
-        {"broker twice", assigned({{0, {one, one}}}), WireError::invalid_replica_assignment},
-        {"a hole", assigned({{0, {one}}, {2, {one}}}), WireError::invalid_replica_assignment},
+        {"broker twice",
+         assigned({{0, {broker_1, broker_1}}}),
+         WireError::invalid_replica_assignment},
+        {"a hole",
+         assigned({{0, {broker_1}}, {2, {broker_1}}}),
+         WireError::invalid_replica_assignment},
         {"no replica", assigned({{0, {}}}), WireError::invalid_replica_assignment},
-        {"index twice", assigned({{0, {one}}, {0, {one}}}), WireError::invalid_replica_assignment},
+        {"index twice",
+         assigned({{0, {broker_1}}, {0, {broker_1}}}),
+         WireError::invalid_replica_assignment},
         {"unknown key", configured("nosuch.key", "1"), WireError::invalid_config},
         {"no number", configured("retention.ms", "abc"), WireError::invalid_config},
         {"out of range", configured("segment.bytes", "10"), WireError::invalid_config},
@@ -93,7 +99,7 @@ std::vector<Case> creation_cases() {
 }
 
 TEST(TopicsTest, CreatesTopicsLikeKafka) {
-    for (const Case& one_case : creation_cases()) {
+    for (const TopicCase& one_case : creation_cases()) {
         ControllerLab lab;
         lab.create("there.is");
 
@@ -206,8 +212,8 @@ TEST(TopicsTest, WritesTopicThenConfigsThenPartitions) {
     const PartitionState* second =
         lab.image().find_partition(lab.image().find_topic("new")->id, PartitionIndex(1));
     ASSERT_NE(second, nullptr);
-    EXPECT_EQ(second->leader, one);
-    EXPECT_THAT(second->isr, ElementsAre(one));
+    EXPECT_EQ(second->leader, broker_1);
+    EXPECT_THAT(second->isr, ElementsAre(broker_1));
     EXPECT_EQ(second->leader_epoch, LeaderEpoch(0));
     EXPECT_THAT(second->directories, ElementsAre(Uuid{9, 1}));
 }
@@ -281,14 +287,16 @@ TEST(TopicsTest, CreatesPartitionsLikeKafka) {
         {"same", {"wide", 3, std::nullopt}, WireError::invalid_partitions},
         {"-1", {"wide", -1, std::nullopt}, WireError::invalid_partitions},
         {"unknown", {"nosuch", 4, std::nullopt}, WireError::unknown_topic_or_partition},
-        {"wrong length", {"wide", 5, Assignments{{{one}}}}, WireError::invalid_replica_assignment},
+        {"wrong length",
+         {"wide", 5, Assignments{{{broker_1}}}},
+         WireError::invalid_replica_assignment},
         {"unknown broker",
          {"wide", 4, Assignments{{{nobody}}}},
          WireError::invalid_replica_assignment},
         {"two replicas",
-         {"wide", 4, Assignments{{{one, NodeId(2)}}}},
+         {"wide", 4, Assignments{{{broker_1, NodeId(2)}}}},
          WireError::invalid_replica_assignment},
-        {"assigned", {"wide", 4, Assignments{{{one}}}}, WireError::none},
+        {"assigned", {"wide", 4, Assignments{{{broker_1}}}}, WireError::none},
         {"placed", {"wide", 4, std::nullopt}, WireError::none},
     };
     for (const Growth& one_case : cases) {

@@ -18,7 +18,7 @@ using support::Draw;
 using support::Generator;
 
 template <typename T>
-T any(const Draw& draw) {
+T any_record(const Draw& draw) {
     return Generator(protocol::Version(T::versions.last), draw).message<T>();
 }
 
@@ -39,13 +39,13 @@ using Maker = Record (*)(const Draw&);
 
 constexpr std::array makers{
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::RegisterBrokerRecord>(draw);
+        auto record = any_record<protocol::RegisterBrokerRecord>(draw);
         record.broker_id = some_node(draw);
         record.broker_epoch = BrokerEpoch(static_cast<std::int64_t>(draw(2)));
         return record;
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::BrokerRegistrationChangeRecord>(draw);
+        auto record = any_record<protocol::BrokerRegistrationChangeRecord>(draw);
         record.broker_id = some_node(draw);
         record.broker_epoch = BrokerEpoch(static_cast<std::int64_t>(draw(2)));
         return record;
@@ -60,7 +60,7 @@ constexpr std::array makers{
         return protocol::UnregisterBrokerRecord{some_node(draw), epoch};
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::RegisterControllerRecord>(draw);
+        auto record = any_record<protocol::RegisterControllerRecord>(draw);
         record.controller_id = some_node(draw);
         record.zk_migration_ready = false;  // only in old logs; the image does not store it
         return record;
@@ -70,7 +70,7 @@ constexpr std::array makers{
         return protocol::TopicRecord{fmt::format("topic-{}", id.low), id};
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::PartitionRecord>(draw);
+        auto record = any_record<protocol::PartitionRecord>(draw);
         record.topic_id = some_id(draw);
         record.partition_id = PartitionIndex(static_cast<std::int32_t>(draw(4)));
         record.leader_epoch = LeaderEpoch(static_cast<std::int32_t>(draw(9)));
@@ -78,7 +78,7 @@ constexpr std::array makers{
         return record;
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::PartitionChangeRecord>(draw);
+        auto record = any_record<protocol::PartitionChangeRecord>(draw);
         record.topic_id = some_id(draw);
         record.partition_id = PartitionIndex(static_cast<std::int32_t>(draw(4)));
         return record;
@@ -88,7 +88,7 @@ constexpr std::array makers{
         return protocol::ClearElrRecord{draw(2) == 0 ? "" : fmt::format("topic-{}", draw(3))};
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::ConfigRecord>(draw);
+        auto record = any_record<protocol::ConfigRecord>(draw);
         record.resource_name = some_name(draw);
         record.name = some_name(draw);
         return record;
@@ -105,7 +105,7 @@ constexpr std::array makers{
                                            ProducerId(static_cast<std::int64_t>(draw(5000)))};
     }),
     Maker([](const Draw& draw) -> Record {
-        auto record = any<protocol::ClientQuotaRecord>(draw);
+        auto record = any_record<protocol::ClientQuotaRecord>(draw);
         record.entity = {{"user", some_name(draw)}};
         if (draw(2) == 0) record.entity.push_back({"client-id", std::nullopt});
         record.quota_key = some_name(draw);
@@ -113,7 +113,7 @@ constexpr std::array makers{
     }),
     Maker([](const Draw& draw) -> Record {
         if (draw(3) == 0) return protocol::RemoveAccessControlEntryRecord{some_id(draw)};
-        auto record = any<protocol::AccessControlEntryRecord>(draw);
+        auto record = any_record<protocol::AccessControlEntryRecord>(draw);
         record.id = some_id(draw);
         return record;
     }),
@@ -122,14 +122,14 @@ constexpr std::array makers{
         if (draw(3) == 0) {
             return protocol::RemoveUserScramCredentialRecord{some_name(draw), mechanism};
         }
-        auto record = any<protocol::UserScramCredentialRecord>(draw);
+        auto record = any_record<protocol::UserScramCredentialRecord>(draw);
         record.name = some_name(draw);
         record.mechanism = mechanism;
         return record;
     }),
     Maker([](const Draw& draw) -> Record {
         if (draw(3) == 0) return protocol::RemoveDelegationTokenRecord{some_name(draw)};
-        auto record = any<protocol::DelegationTokenRecord>(draw);
+        auto record = any_record<protocol::DelegationTokenRecord>(draw);
         record.token_id = some_name(draw);
         return record;
     }),

@@ -1,6 +1,6 @@
 // Random work and crashes, compared with the list of CompactionLab.
 //
-//   RC_PARAMS="seed=7 max_success=100000" compaction_test --gtest_filter=*Model
+//   RC_PARAMS="seed=7 max_success=100000" storage_test --gtest_filter=CompactionJob*Model
 
 #include "tests/core/storage/compaction/compaction_lab.hpp"
 
@@ -12,9 +12,9 @@ namespace {
 
 using Kind = log::EndMarker::Kind;
 
-class Work {
+class CompactionWork {
 public:
-    explicit Work(CompactionRule rule) : lab_(rule) { lab_.high_watermark = Offset(0); }
+    explicit CompactionWork(CompactionRule rule) : lab_(rule) { lab_.high_watermark = Offset(0); }
 
     // The number selects the step and its arguments.
     std::string step(std::uint32_t number) {
@@ -92,7 +92,7 @@ private:
 };
 
 std::string run(const std::vector<std::uint32_t>& steps, CompactionRule rule) {
-    Work work(rule);
+    CompactionWork work(rule);
     for (const std::uint32_t number : steps) {
         if (std::string finding = work.step(number); !finding.empty()) return finding;
     }
@@ -129,7 +129,7 @@ TEST(CompactionJobTest, RandomWorkFindsThePlantedMistakes) {
 
 // Two groups of segments, with a tombstone, a marker that expires, and an index of aborted
 // transactions that must survive: the last batch of producer 11 stays.
-void fill(CompactionLab& lab) {
+void write_rounds(CompactionLab& lab) {
     for (int round = 0; round < 3; ++round) {
         const std::string value = fmt::format("={}", round);
         lab.write({.words = {"a" + value, "b" + value}, .producer = 1});
@@ -152,7 +152,7 @@ struct Crash {
 // Crashes there in two passes, and again during recovery. Empty if the passes end before.
 std::optional<std::string> finding_after(const Crash& crash) {
     CompactionLab lab(crash.rule, crash.boundary + 1);
-    fill(lab);
+    write_rounds(lab);
     lab.lab().crash_at(lab.lab().boundaries() + crash.boundary, crash.model);
     lab.compact();
     lab.request.now = lab.request.now + Duration::seconds(1);

@@ -59,7 +59,7 @@ std::optional<log::BatchFacts> marker_of(const std::vector<Bytes>& batches, std:
     return std::nullopt;
 }
 
-LogConfig small_segments() {
+LogConfig compacted_config() {
     LogConfig config;
     config.segment_bytes = 700;
     config.indexes.interval_bytes = 100;
@@ -70,7 +70,7 @@ LogConfig small_segments() {
 }  // namespace
 
 CompactionLab::CompactionLab(CompactionRule rule, std::uint64_t seed)
-    : StorageLab(small_segments(), seed) {
+    : StorageLab(compacted_config(), seed) {
     request.now = WallTime::from_milliseconds(1'700'000'000'000);
     request.policy = {.delete_retention_ms = 1000, .dirty_ratio_min = 0};
     request.limits = {.map_bytes_max = 4096, .slice_bytes = 300};

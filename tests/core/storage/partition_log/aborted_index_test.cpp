@@ -10,7 +10,7 @@ namespace {
 
 using log::AbortedTransactions;
 
-LogConfig small_segments() {
+LogConfig short_retention() {
     LogConfig config;
     config.segment_bytes = 450;
     config.retention.size_bytes = 1'500;
@@ -96,7 +96,7 @@ bool work(StorageLab& lab, Offset& saved) {
 }
 
 TEST(AbortedIndexTest, ReturnsTheTransactionsThatOverlapARead) {
-    StorageLab lab(small_segments());
+    StorageLab lab(short_retention());
     lab.must_open();
     append_upto(lab, Offset(20), 0);
 
@@ -108,7 +108,7 @@ TEST(AbortedIndexTest, ReturnsTheTransactionsThatOverlapARead) {
 }
 
 TEST(AbortedIndexTest, FollowsTruncationRetentionAndRestarts) {
-    StorageLab lab(small_segments());
+    StorageLab lab(short_retention());
     Offset saved;
 
     ASSERT_TRUE(work(lab, saved));
@@ -119,7 +119,7 @@ TEST(AbortedIndexTest, FollowsTruncationRetentionAndRestarts) {
 }
 
 TEST(AbortedIndexTest, RebuildsAnInvalidFileAfterACleanShutdown) {
-    StorageLab lab(small_segments());
+    StorageLab lab(short_retention());
     lab.must_open();
     append_upto(lab, Offset(20), 0);
     const AbortedTransactions before = aborted_of(lab);
@@ -134,7 +134,7 @@ TEST(AbortedIndexTest, RebuildsAnInvalidFileAfterACleanShutdown) {
 
 // Returns false if the work has ended before this boundary.
 bool crash_and_check(std::optional<sim::CrashModel> model, std::uint64_t boundary) {
-    StorageLab lab(small_segments(), boundary + 1);
+    StorageLab lab(short_retention(), boundary + 1);
     lab.lab().crash_at(lab.lab().boundaries() + boundary, model);
     Offset saved;
     if (work(lab, saved)) return false;

@@ -7,8 +7,8 @@
 namespace glasslog::trace {
 namespace {
 
-constexpr NodeId one{1};
-constexpr NodeId two{2};
+constexpr NodeId node_1{1};
+constexpr NodeId node_2{2};
 
 TraceFile file_of(const EventScript& script,
                   std::int64_t origin_ms,
@@ -40,18 +40,18 @@ Snapshot after_all(const TraceFile& file) {
 
 // Each process has connection ids of its own: 7 at one end is 3 at the other.
 kinds::ConnectionOpened opener_side(std::uint16_t port = 50'000) {
-    return {7, one, no_node, "127.0.0.1:" + std::to_string(port), "127.0.0.1:10093"};
+    return {7, node_1, no_node, "127.0.0.1:" + std::to_string(port), "127.0.0.1:10093"};
 }
 
 kinds::ConnectionOpened acceptor_side(std::uint16_t port = 50'000) {
-    return {3, no_node, two, "127.0.0.1:10093", "127.0.0.1:" + std::to_string(port)};
+    return {3, no_node, node_2, "127.0.0.1:10093", "127.0.0.1:" + std::to_string(port)};
 }
 
 class TraceMergerTest : public ::testing::Test {
 protected:
     TraceMergerTest() {
-        one_.add(0, one, kinds::NodeStarted{"node 1", "broker", 1});
-        two_.add(0, two, kinds::NodeStarted{"node 2", "broker", 1});
+        one_.add(0, node_1, kinds::NodeStarted{"node 1", "broker", 1});
+        two_.add(0, node_2, kinds::NodeStarted{"node 2", "broker", 1});
     }
 
     // Node 2 started 100 ms after node 1.
@@ -64,14 +64,14 @@ protected:
 };
 
 TEST_F(TraceMergerTest, ShiftsTimesToOneClock) {
-    one_.add(150, one, kinds::DiskState{"slow"});
-    two_.add(20, two, kinds::DiskState{"full"});
+    one_.add(150, node_1, kinds::DiskState{"slow"});
+    two_.add(20, node_2, kinds::DiskState{"full"});
 
     const auto all = merged();
 
     ASSERT_TRUE(all);
     ASSERT_EQ(all->events.size(), 4U);
-    EXPECT_EQ(all->events[2].node, two);
+    EXPECT_EQ(all->events[2].node, node_2);
     EXPECT_EQ(all->events[2].time, Instant::from_nanoseconds(120'000'000));
     EXPECT_EQ(all->events[3].time, Instant::from_nanoseconds(150'000'000));
 }
@@ -79,8 +79,8 @@ TEST_F(TraceMergerTest, ShiftsTimesToOneClock) {
 // Clock origins and connection ids that no process writes.
 TEST_F(TraceMergerTest, AcceptsAnyNumberInADamagedFile) {
     EventScript strange;
-    strange.add(0, two, kinds::ConnectionOpened{INT64_MAX, no_node, two, "a:1", "b:2"});
-    strange.add(1, two, kinds::ConnectionClosed{INT64_MIN, "reset"});
+    strange.add(0, node_2, kinds::ConnectionOpened{INT64_MAX, no_node, node_2, "a:1", "b:2"});
+    strange.add(1, node_2, kinds::ConnectionClosed{INT64_MIN, "reset"});
     NamedTrace first{"node-1", file_of(one_, 0)};
     NamedTrace second{"node-2", file_of(strange, 0)};
     first.file.header.origin.steady_ns = INT64_MIN;
@@ -95,8 +95,8 @@ TEST_F(TraceMergerTest, AcceptsAnyNumberInADamagedFile) {
 }
 
 TEST_F(TraceMergerTest, MakesEventIdsUniqueAndKeepsCauses) {
-    const EventId cause = two_.add(1, two, kinds::DiskState{"slow"});
-    two_.add(2, two, kinds::DiskState{"full"}, cause);
+    const EventId cause = two_.add(1, node_2, kinds::DiskState{"slow"});
+    two_.add(2, node_2, kinds::DiskState{"full"}, cause);
 
     const auto all = merged();
 
@@ -109,10 +109,10 @@ TEST_F(TraceMergerTest, MakesEventIdsUniqueAndKeepsCauses) {
 }
 
 TEST_F(TraceMergerTest, BothEndsOfAConnectionGetOneId) {
-    one_.add(201, one, opener_side());
-    two_.add(102, two, acceptor_side());
-    two_.add(103, two, kinds::ClientNamed{3, "raft"});
-    two_.add(104, two, kinds::RequestReceived{3, 1, 52, 2, 80});
+    one_.add(201, node_1, opener_side());
+    two_.add(102, node_2, acceptor_side());
+    two_.add(103, node_2, kinds::ClientNamed{3, "raft"});
+    two_.add(104, node_2, kinds::RequestReceived{3, 1, 52, 2, 80});
 
     const auto all = merged();
     const Snapshot now = after_all(*all);
@@ -120,15 +120,15 @@ TEST_F(TraceMergerTest, BothEndsOfAConnectionGetOneId) {
     ASSERT_EQ(now.connections->size(), 1U);
     const ConnectionPicture& connection = now.connections->begin()->second;
     EXPECT_EQ(connection.id, 701);
-    EXPECT_EQ(connection.from, one);
-    EXPECT_EQ(connection.to, two);
-    EXPECT_EQ(now.requests->at(701).front().at, two);
+    EXPECT_EQ(connection.from, node_1);
+    EXPECT_EQ(connection.to, node_2);
+    EXPECT_EQ(now.requests->at(701).front().at, node_2);
     EXPECT_EQ(now.nodes->size(), 2U) << "no external client";
 }
 
 TEST_F(TraceMergerTest, MatchesEndsWhenTheAcceptingSideIsReadFirst) {
-    one_.add(201, one, opener_side());
-    two_.add(102, two, acceptor_side());
+    one_.add(201, node_1, opener_side());
+    two_.add(102, node_2, acceptor_side());
     TraceMerger merger;
     ASSERT_TRUE(merger.add("2", file_of(two_, 5'100).header));
     ASSERT_TRUE(merger.add("1", file_of(one_, 5'000).header));
@@ -141,15 +141,15 @@ TEST_F(TraceMergerTest, MatchesEndsWhenTheAcceptingSideIsReadFirst) {
 
     const Snapshot now = timeline.after(4);
     ASSERT_EQ(now.connections->size(), 1U);
-    EXPECT_EQ(now.connections->at(301).from, one);
-    EXPECT_EQ(now.connections->at(301).to, two);
+    EXPECT_EQ(now.connections->at(301).from, node_1);
+    EXPECT_EQ(now.connections->at(301).to, node_2);
 }
 
 TEST_F(TraceMergerTest, EitherEndClosesTheConnection) {
-    one_.add(201, one, opener_side());
-    two_.add(102, two, acceptor_side());
-    two_.add(103, two, kinds::ConnectionClosed{3, "closed"});
-    two_.add(104, two, acceptor_side(50'001));
+    one_.add(201, node_1, opener_side());
+    two_.add(102, node_2, acceptor_side());
+    two_.add(103, node_2, kinds::ConnectionClosed{3, "closed"});
+    two_.add(104, node_2, acceptor_side(50'001));
 
     const Snapshot now = after_all(*merged());
 
@@ -161,31 +161,31 @@ TEST_F(TraceMergerTest, AReusedPortIsAnotherConnection) {
     for (const std::int64_t ms : {200, 9'000}) {
         kinds::ConnectionOpened opened = opener_side();
         opened.connection = ms;
-        one_.add(ms, one, opened);
+        one_.add(ms, node_1, opened);
     }
-    two_.add(8'901, two, acceptor_side());
+    two_.add(8'901, node_2, acceptor_side());
 
     const auto all = merged();
 
     const Snapshot now = after_all(*all);
     EXPECT_EQ(now.connections->at(20'001).to, no_node);
-    EXPECT_EQ(now.connections->at(900'001).to, two) << "nearest in time";
+    EXPECT_EQ(now.connections->at(900'001).to, node_2) << "nearest in time";
 }
 
 TEST_F(TraceMergerTest, AcceptsSeveralTracesOfARestartedNode) {
     EventScript again;
-    again.add(0, one, kinds::NodeStarted{"node 1", "broker", 1});
+    again.add(0, node_1, kinds::NodeStarted{"node 1", "broker", 1});
 
     const auto all = merge_traces(named({file_of(one_, 5'000), file_of(again, 9'000)}));
 
     ASSERT_TRUE(all);
-    EXPECT_EQ(after_all(*all).nodes->at(one)->starts, 2);
+    EXPECT_EQ(after_all(*all).nodes->at(node_1)->starts, 2);
 }
 
 TEST_F(TraceMergerTest, RejectsTwoTracesOfOneNodeAtTheSameTime) {
-    one_.add(900, one, kinds::DiskState{"slow"});
+    one_.add(900, node_1, kinds::DiskState{"slow"});
     EventScript other;
-    other.add(500, one, kinds::NodeStarted{"node 1", "broker", 1});
+    other.add(500, node_1, kinds::NodeStarted{"node 1", "broker", 1});
 
     const auto all = merge_traces(named({file_of(one_, 5'000), file_of(other, 5'000)}));
 
@@ -215,13 +215,13 @@ TEST_F(TraceMergerTest, ReturnsASingleTraceUnchanged) {
 // glasslog up writes events about its nodes; it is not a second process of that node.
 TEST_F(TraceMergerTest, AcceptsEventsAboutANodeInTheTraceOfAnotherProcess) {
     EventScript up;
-    up.add(300, one, kinds::NodeCrashed{"process"});
-    one_.add(301, one, kinds::DiskState{"slow"});
+    up.add(300, node_1, kinds::NodeCrashed{"process"});
+    one_.add(301, node_1, kinds::DiskState{"slow"});
 
     const auto all = merge_traces(named({file_of(up, 5'000), file_of(one_, 5'000)}));
 
     ASSERT_TRUE(all);
-    EXPECT_EQ(after_all(*all).nodes->at(one)->state, NodeState::crashed);
+    EXPECT_EQ(after_all(*all).nodes->at(node_1)->state, NodeState::crashed);
 }
 
 TEST(ClockOriginTest, IsPartOfTheHeader) {

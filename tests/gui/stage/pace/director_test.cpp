@@ -23,7 +23,7 @@ using trace::NodeRole;
 constexpr NodeId b1{1};
 constexpr NodeId b2{2};
 constexpr NodeId c1{3};
-constexpr NodeId shop{4};
+constexpr NodeId shop_node{4};
 constexpr NodeId reader{5};
 constexpr PartitionIndex p0{0};
 constexpr LeaderEpoch first_epoch{0};
@@ -44,7 +44,7 @@ public:
             }
             add(3, b1, kinds::IsrChanged{"orders", p, "1,2", first_epoch});
         }
-        add(4, shop, kinds::NodeStarted{"shop", NodeRole::producer, 1});
+        add(4, shop_node, kinds::NodeStarted{"shop", NodeRole::producer, 1});
         add(4, reader, kinds::NodeStarted{"reader", NodeRole::consumer, 1});
         add(5, b2, kinds::MemberJoined{"billing", "m1", "reader"});
         add(6, b2, kinds::MemberAssigned{"billing", "m1", 1, "orders-0"});
@@ -66,7 +66,7 @@ public:
 
     // The record has the number of its offset.
     void append(std::int64_t at_ms, int offset, const std::string& key = "ana") {
-        add(at_ms, shop, kinds::RecordOffered{"orders", offset, key, "pizza"});
+        add(at_ms, shop_node, kinds::RecordOffered{"orders", offset, key, "pizza"});
         add(at_ms + 1, b1, batch(offset));
         add(at_ms + 1,
             b1,
@@ -81,7 +81,7 @@ public:
     }
 
     void confirm(std::int64_t at_ms, int offset) {
-        add(at_ms, shop, kinds::RecordSettled{"orders", p0, offset, Offset(offset), 0});
+        add(at_ms, shop_node, kinds::RecordSettled{"orders", p0, offset, Offset(offset), 0});
     }
 
     void write(std::int64_t at_ms, int offset, const std::string& key = "ana") {
@@ -147,7 +147,7 @@ TEST(Director, ShowsTheStepsOfARecordOneAfterTheOther) {
     s.write_and_read(2'000, 0);
 
     const Duration sent = s.until_flight(FlightKind::produce);
-    EXPECT_EQ(s.model().flights.at(0).from, shop);
+    EXPECT_EQ(s.model().flights.at(0).from, shop_node);
     EXPECT_EQ(s.model().flights.at(0).content.key, "ana");
     EXPECT_EQ(s.log(b1)->tiles.at(0).state, TileState::arriving);
 
@@ -222,9 +222,9 @@ TEST(Director, LetsOnlyTheNewestTilesOfAHugeBatchFly) {
 
 TEST(Director, QueuesRecordsAtTheProducerUntilALeaderTakesThem) {
     Script s;
-    s.add(2'000, no_node, kinds::LinkChanged{shop, b1, trace::LinkState::cut});
-    s.add(2'500, shop, kinds::RecordOffered{"orders", 0, "ana", "pizza"});
-    s.add(4'000, no_node, kinds::LinkChanged{shop, b1, trace::LinkState::up});
+    s.add(2'000, no_node, kinds::LinkChanged{shop_node, b1, trace::LinkState::cut});
+    s.add(2'500, shop_node, kinds::RecordOffered{"orders", 0, "ana", "pizza"});
+    s.add(4'000, no_node, kinds::LinkChanged{shop_node, b1, trace::LinkState::up});
     s.add(4'100, b1, Script::batch(0));
     s.add(4'100,
           b1,
@@ -264,7 +264,7 @@ TEST(Director, GivesASecondToEachMomentOfAFailOverAndSkipsTheTimeout) {
     Script s(3);
     s.fail_over(2'000, 11'000, 3);
     for (int i = 0; i < 9; ++i)
-        s.add(2'500 + i * 1'000, shop, kinds::RecordOffered{"orders", i, "ana", ""});
+        s.add(2'500 + i * 1'000, shop_node, kinds::RecordOffered{"orders", i, "ana", ""});
     s.add(11'100, b2, Script::batch(0, 1, LeaderEpoch(1)));
 
     const Duration off = s.until_moment(MomentKind::switched_off);

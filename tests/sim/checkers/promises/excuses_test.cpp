@@ -56,7 +56,7 @@ const std::string lagging_follower =
 
 const std::string two_brokers = "cluster brokers 2 controllers 1" + quick_sessions;
 
-const Excuse excuses[]{
+const Excuse excuse_cases[]{
     {"AnAbortAboveTheHighWatermark",
      regression("abort-above-high-watermark"),
      "mistake read-past-lso\n",
@@ -206,7 +206,7 @@ TEST_P(ExcusesTest, CoversItsCaseButNotTheNearestMistake) {
 
 INSTANTIATE_TEST_SUITE_P(,
                          ExcusesTest,
-                         testing::ValuesIn(excuses),
+                         testing::ValuesIn(excuse_cases),
                          testing::PrintToStringParamName());
 
 TEST(UncleanElectionTest, OnlyTheSettingExcusesAWinnerThatLeavesOrRecordsThatReturn) {

@@ -15,7 +15,7 @@ namespace {
 using testing::HasSubstr;
 
 // Five lines; the last one begins a block.
-const std::string story =
+const std::string lesson_story =
     "cluster brokers 3 later b3 controllers 1\ntopic orders replicas 2\n"
     "load p1 produce orders every 2s key ana later\n"
     "load reader consume orders group billing fetch-wait 5s\nat 1s let L = leader(orders-0)\n";
@@ -39,13 +39,14 @@ TEST(LessonParserTest, PrintsStepsAsTheyWereWritten) {
           "set orders retention.ms=5 min.insync.replicas=2",
           "set p1 acks=0 rate=50/s",
           "reassign orders-0 to b3 {L}"}) {
-        EXPECT_THAT(reprinted(story + " say \"now\"\n " + step), HasSubstr("  " + step + "\n"));
+        EXPECT_THAT(reprinted(lesson_story + " say \"now\"\n " + step),
+                    HasSubstr("  " + step + "\n"));
     }
 }
 
 TEST(LessonParserTest, PrintsTheHeadAndTheOptionsOfLoads) {
     const std::string printed =
-        reprinted("scenario.pt \"Aula\"\nabout.pt \"Sobre\" course 2.13\n" + story);
+        reprinted("scenario.pt \"Aula\"\nabout.pt \"Sobre\" course 2.13\n" + lesson_story);
 
     for (const char* part : {"scenario.pt \"Aula\"",
                              "about.pt \"Sobre\"",
@@ -63,13 +64,13 @@ TEST(LessonParserTest, PrintsWordsAndHomeworkAsTheyWereWritten) {
                                     R"(homework "Who?" "Ana"
 homework "What?" "Tea"
 homework.pt "O quê?" "Chá")"}) {
-        EXPECT_THAT(reprinted(story + lines), HasSubstr("\n" + lines + "\n"));
+        EXPECT_THAT(reprinted(lesson_story + lines), HasSubstr("\n" + lines + "\n"));
     }
 }
 
 TEST(LessonParserTest, SortsBranchesFromAnywhereByTime) {
     const std::string printed = reprinted(
-        "branch at 3s heal b1-b2\n" + story +
+        "branch at 3s heal b1-b2\n" + lesson_story +
         "branch at 2000000001ns cut b1 | b2 as b1-b2\n say \"now\"\nbranch at 3s crash {L}\n");
 
     EXPECT_THAT(printed,
@@ -117,7 +118,7 @@ TEST(LessonParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         {"branch at 1s say.pt \"x\"", "x:7:14: say.pt without a say step", "directly before"}};
 
     for (const Case& one : cases) {
-        const std::string error = reprinted(story + " say \"now\"\n" + one.line);
+        const std::string error = reprinted(lesson_story + " say \"now\"\n" + one.line);
         EXPECT_THAT(error, testing::StartsWith(one.error));
         EXPECT_THAT(error, HasSubstr(one.hint));
     }

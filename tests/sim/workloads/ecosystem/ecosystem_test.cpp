@@ -22,7 +22,7 @@ const std::string three_topics =
     "cluster brokers b1\ntopic in\ntopic out\ntopic two partitions 2\n";
 
 // The printed scenario, or the error.
-std::string reprinted(const std::string& lines) {
+std::string reprinted_load(const std::string& lines) {
     const auto parsed = parse_scenario(three_topics + lines, "x");
     return parsed ? print(*parsed) : parsed.error().text();
 }
@@ -54,7 +54,7 @@ TEST(EcosystemParserTest, PrintsLoadsAsTheyWereWritten) {
           "consume in needs id, price registry r",
           "linger 5ms fields id, price registry r"}) {
         const std::string verb = words.starts_with("linger") ? "produce in " : "";
-        EXPECT_THAT(reprinted("load r registry out\nload a " + verb + words),
+        EXPECT_THAT(reprinted_load("load r registry out\nload a " + verb + words),
                     HasSubstr(words + "\n"));
     }
 }
@@ -84,7 +84,8 @@ TEST(EcosystemParserTest, ReportsThePlaceOfAnErrorAndAHint) {
         {"load a consume in\nexpect stored-position(a) == 1", "x:6:24: ", "a source or a job"}};
 
     for (const auto& [line, error, hint] : cases)
-        EXPECT_THAT(reprinted(line), testing::AllOf(HasSubstr(error), HasSubstr(hint))) << line;
+        EXPECT_THAT(reprinted_load(line), testing::AllOf(HasSubstr(error), HasSubstr(hint)))
+            << line;
 }
 
 TEST(SchemasTest, AValueBeginsWithTheIdOfItsSchemaOrNamesItsFields) {

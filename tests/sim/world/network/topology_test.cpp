@@ -10,8 +10,8 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-constexpr NodeId a(1), b(2), c(3), d(4), e(5);
-const std::vector<NodeId> all{a, b, c, d, e};
+constexpr NodeId node_a(1), node_b(2), node_c(3), node_d(4), node_e(5);
+const std::vector<NodeId> all{node_a, node_b, node_c, node_d, node_e};
 
 Topology under(const std::vector<Fault>& faults) {
     std::vector<FaultReport> reports;
@@ -21,39 +21,43 @@ Topology under(const std::vector<Fault>& faults) {
 }
 
 TEST(TopologyTest, ACutInOneDirectionEndsALink) {
-    const Topology topology = under({CutOneWay{a, b}});
+    const Topology topology = under({CutOneWay{node_a, node_b}});
 
-    EXPECT_FALSE(topology.are_linked(b, a));
-    EXPECT_TRUE(topology.are_linked(a, c));
+    EXPECT_FALSE(topology.are_linked(node_b, node_a));
+    EXPECT_TRUE(topology.are_linked(node_a, node_c));
     EXPECT_THAT(topology.largest_clique(all), SizeIs(4));
 }
 
 TEST(TopologyTest, AnIsolatedNodeIsLinkedOnlyToItself) {
-    const Topology topology = under({Cut{a, no_node}, CutOneWay{no_node, c}});
+    const Topology topology = under({Cut{node_a, no_node}, CutOneWay{no_node, node_c}});
 
-    EXPECT_TRUE(topology.are_linked(a, a));
-    EXPECT_THAT(topology.largest_clique(all), ElementsAre(b, d, e));
-    EXPECT_THAT(topology.largest_clique(std::vector{a}), ElementsAre(a));
+    EXPECT_TRUE(topology.are_linked(node_a, node_a));
+    EXPECT_THAT(topology.largest_clique(all), ElementsAre(node_b, node_d, node_e));
+    EXPECT_THAT(topology.largest_clique(std::vector{node_a}), ElementsAre(node_a));
 }
 
 TEST(TopologyTest, ARingOfFiveHasNoLinkedMajority) {
-    const Topology ring = under({Cut{a, c}, Cut{a, d}, Cut{b, d}, Cut{b, e}, Clog{c, e}});
+    const Topology ring = under({Cut{node_a, node_c},
+                                 Cut{node_a, node_d},
+                                 Cut{node_b, node_d},
+                                 Cut{node_b, node_e},
+                                 Clog{node_c, node_e}});
 
     EXPECT_THAT(ring.largest_clique(all), SizeIs(2));
 }
 
 TEST(TopologyTest, IgnoresHealedFaultsAndNodesThatAreDown) {
-    const std::vector<FaultReport> healed{{.fault = Cut{a, b}, .is_healed = true}};
+    const std::vector<FaultReport> healed{{.fault = Cut{node_a, node_b}, .is_healed = true}};
 
-    const Topology topology({a, b}, healed);
+    const Topology topology({node_a, node_b}, healed);
 
-    EXPECT_THAT(topology.largest_clique(all), ElementsAre(a, b));
-    EXPECT_THAT(topology.largest_clique(std::vector{c}), IsEmpty());
+    EXPECT_THAT(topology.largest_clique(all), ElementsAre(node_a, node_b));
+    EXPECT_THAT(topology.largest_clique(std::vector{node_c}), IsEmpty());
 }
 
 TEST(TopologyTest, IsNotExactWhileADiskIsStalled) {
-    EXPECT_TRUE(under({Cut{a, b}, Crash{c}, Pause{d}}).is_exact());
-    EXPECT_FALSE(under({StallDisk{a}}).is_exact());
+    EXPECT_TRUE(under({Cut{node_a, node_b}, Crash{node_c}, Pause{node_d}}).is_exact());
+    EXPECT_FALSE(under({StallDisk{node_a}}).is_exact());
 }
 
 }  // namespace

@@ -1,0 +1,77 @@
+# What `./run test --full` builds: the programs of fast tests with sanitizers, all others for release.
+add_custom_target(fast_tests)
+add_custom_target(release_tests)
+# What `./run test` builds: both, once.
+add_custom_target(quick_tests)
+add_dependencies(quick_tests fast_tests release_tests)
+# What the system tests run.
+add_custom_target(system_test_programs)
+add_dependencies(release_tests system_test_programs)
+# tests/changed.py reads the name, the sources and the libraries of each test program from here.
+file(WRITE ${PROJECT_BINARY_DIR}/tests.tsv "")
+
+glasslog_precompile(test_headers <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>
+    <core/broker/broker.hpp> <core/metadata/driver/service.hpp> <core/protocol/api_list.hpp>
+    <core/protocol/controller_api_list.hpp> <core/timeline/snapshot/snapshot.hpp> <sim/world/world.hpp> <tests/support/precompiled.hpp>)
+target_compile_options(test_headers PRIVATE ${GLASSLOG_TEST_FLAGS})
+target_link_libraries(test_headers PRIVATE GTest::gmock)
+
+# glasslog_compile_as_test(TARGET)
+function(glasslog_compile_as_test target)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 18)
+    # g++ 12 sees an uninitialized string in an empty std::optional that is moved: this is wrong.
+    target_compile_options(${target} PRIVATE ${GLASSLOG_TEST_FLAGS} $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    glasslog_reuse_headers(${target} test_headers)
+    target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+    target_compile_definitions(${target} PRIVATE GLASSLOG_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+    target_link_libraries(${target} PRIVATE glasslog_warnings)
+endfunction()
+
+# glasslog_helper(NAME SOURCES … DEPENDS …): a program that tests start.
+function(glasslog_helper name)
+    cmake_parse_arguments(ARG "" "" "SOURCES;DEPENDS" ${ARGN})
+    add_executable(${name} ${ARG_SOURCES})
+    glasslog_compile_as_test(${name})
+    target_link_libraries(${name} PRIVATE ${ARG_DEPENDS})
+    list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+    set_property(GLOBAL APPEND PROPERTY taken_test_sources ${ARG_SOURCES})
+endfunction()
+
+# glasslog_test(NAME LABEL fast [SIMULATES] [FOLDERS …] [SOURCES …] DEPENDS …): one GoogleTest program, one ctest entry.
+# Of FOLDERS, it takes all sources that no program has taken before. SIMULATES: it spends its time in simulations,
+# and is linked for speed. Labels: docs/contributing/testing.md.
+function(glasslog_test name)
+    cmake_parse_arguments(ARG "SIMULATES" "TIMEOUT" "LABEL;FOLDERS;SOURCES;DEPENDS;ARGUMENTS" ${ARGN})
+    get_property(taken GLOBAL PROPERTY taken_test_sources)
+    set(sources)
+    foreach(path ${ARG_FOLDERS} ${ARG_SOURCES})
+        get_filename_component(found ${path} ABSOLUTE)
+        if(path IN_LIST ARG_FOLDERS)
+            file(GLOB_RECURSE found CONFIGURE_DEPENDS ${found}/*.cpp)
+            list(REMOVE_ITEM found ${taken})
+        endif()
+        list(APPEND sources ${found})
+    endforeach()
+    set_property(GLOBAL APPEND PROPERTY taken_test_sources ${sources})
+
+    add_executable(${name} ${sources})
+    glasslog_compile_as_test(${name})
+    target_link_libraries(${name} PRIVATE ${ARG_DEPENDS} GTest::gmock GTest::gtest_main)
+    if(ARG_SIMULATES AND GLASSLOG_TEST_FLAGS STREQUAL "-O0")
+        glasslog_link_optimized_first(${name})
+        glasslog_link_allocator(${name})
+    endif()
+    string(REPLACE ${PROJECT_SOURCE_DIR}/ "" sources "${sources}")
+    file(APPEND ${PROJECT_BINARY_DIR}/tests.tsv "${name}\t${sources}\t${ARG_DEPENDS}\n")
+
+    add_test(NAME ${name} COMMAND ${name} ${ARG_ARGUMENTS})
+    if(NOT ARG_TIMEOUT)
+        set(ARG_TIMEOUT 600)
+    endif()
+    set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} SKIP_RETURN_CODE 77)
+    if(ARG_LABEL STREQUAL "fast")
+        add_dependencies(fast_tests ${name})
+    else()
+        add_dependencies(release_tests ${name})
+    endif()
+endfunction()

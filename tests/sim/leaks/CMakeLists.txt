@@ -1,8 +1,0 @@
-add_library(build_leaks SHARED build_leaks.cpp)
-target_include_directories(build_leaks PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_options(build_leaks PRIVATE -ftrivial-auto-var-init=pattern -w)
-add_executable(leaky leaky.cpp)
-target_compile_options(leaky PRIVATE -O0)
-target_link_libraries(leaky PRIVATE build_leaks cli_sim glasslog_warnings)
-glasslog_link_allocator(leaky)
-add_dependencies(system_test_programs leaky)

@@ -1,0 +1,26 @@
+#pragma once
+
+// Part of the tests' precompiled header. The copies of these large variants take seconds to
+// instantiate, which would otherwise happen in every test program.
+
+#include "core/protocol/metadata_record.hpp"
+#include "sim/run/run.hpp"
+
+#include <utility>
+
+namespace glasslog::support {
+
+template <typename T>
+void copy_and_move(T& value) {
+    T copy = value;
+    value = copy;
+    T moved = std::move(copy);
+    value = std::move(moved);
+}
+
+inline void instantiate(sim::Scenario& scenario, protocol::MetadataRecord& record) {
+    copy_and_move(scenario);
+    copy_and_move(record);
+}
+
+}  // namespace glasslog::support
