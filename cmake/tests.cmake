@@ -27,21 +27,10 @@ function(glasslog_compile_as_test target)
     target_link_libraries(${target} PRIVATE glasslog_warnings)
 endfunction()
 
-# glasslog_helper(NAME SOURCES … DEPENDS …): a program that tests start.
-function(glasslog_helper name)
-    cmake_parse_arguments(ARG "" "" "SOURCES;DEPENDS" ${ARGN})
-    add_executable(${name} ${ARG_SOURCES})
-    glasslog_compile_as_test(${name})
-    target_link_libraries(${name} PRIVATE ${ARG_DEPENDS})
-    list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-    set_property(GLOBAL APPEND PROPERTY taken_test_sources ${ARG_SOURCES})
-endfunction()
-
-# glasslog_test(NAME LABEL fast [SIMULATES] [FOLDERS …] [SOURCES …] DEPENDS …): one GoogleTest program, one ctest entry.
-# Of FOLDERS, it takes all sources that no program has taken before. SIMULATES: it spends its time in simulations,
-# and is linked for speed. Labels: docs/contributing/testing.md.
-function(glasslog_test name)
-    cmake_parse_arguments(ARG "SIMULATES" "TIMEOUT" "LABEL;FOLDERS;SOURCES;DEPENDS;ARGUMENTS" ${ARGN})
+# glasslog_test_program(NAME [FOLDERS …] [SOURCES …] DEPENDS …). Of FOLDERS, it takes all sources that no program has
+# taken before.
+function(glasslog_test_program name)
+    cmake_parse_arguments(ARG "" "" "FOLDERS;SOURCES;DEPENDS" ${ARGN})
     get_property(taken GLOBAL PROPERTY taken_test_sources)
     set(sources)
     foreach(path ${ARG_FOLDERS} ${ARG_SOURCES})
@@ -56,14 +45,21 @@ function(glasslog_test name)
 
     add_executable(${name} ${sources})
     glasslog_compile_as_test(${name})
-    target_link_libraries(${name} PRIVATE ${ARG_DEPENDS} GTest::gmock GTest::gtest_main)
+    target_link_libraries(${name} PRIVATE ${ARG_DEPENDS})
+    string(REPLACE ${PROJECT_SOURCE_DIR}/ "" sources "${sources}")
+    file(APPEND ${PROJECT_BINARY_DIR}/tests.tsv "${name}\t${sources}\t${ARG_DEPENDS}\n")
+endfunction()
+
+# glasslog_test(NAME LABEL fast [SIMULATES] …): such a program with GoogleTest, as one ctest entry. SIMULATES: it spends
+# its time in simulations, and is linked for speed. Labels: docs/contributing/testing.md.
+function(glasslog_test name)
+    cmake_parse_arguments(ARG "SIMULATES" "TIMEOUT" "LABEL;FOLDERS;SOURCES;DEPENDS;ARGUMENTS" ${ARGN})
+    glasslog_test_program(${name} FOLDERS ${ARG_FOLDERS} SOURCES ${ARG_SOURCES} DEPENDS ${ARG_DEPENDS})
+    target_link_libraries(${name} PRIVATE GTest::gmock GTest::gtest_main)
     if(ARG_SIMULATES AND GLASSLOG_TEST_FLAGS STREQUAL "-O0")
         glasslog_link_optimized_first(${name})
         glasslog_link_allocator(${name})
     endif()
-    string(REPLACE ${PROJECT_SOURCE_DIR}/ "" sources "${sources}")
-    file(APPEND ${PROJECT_BINARY_DIR}/tests.tsv "${name}\t${sources}\t${ARG_DEPENDS}\n")
-
     add_test(NAME ${name} COMMAND ${name} ${ARG_ARGUMENTS})
     if(NOT ARG_TIMEOUT)
         set(ARG_TIMEOUT 600)

@@ -14,9 +14,9 @@ foreach(folder core sim cli gui scenarios)
 endforeach()
 glasslog_test(tidy_test LABEL fast FOLDERS tidy DEPENDS fmt::fmt)
 
-glasslog_helper(digest SOURCES digest/digest.cpp digest/with_clients.cpp DEPENDS sim_run sim_direct core_os)
+glasslog_test_program(digest SOURCES digest/digest.cpp digest/with_clients.cpp DEPENDS sim_run sim_direct core_os)
 # Writes the snapshot that a test of the storage passes to Kafka's dump tool.
-glasslog_helper(snapshot_sample SOURCES system/snapshot_sample.cpp DEPENDS core_metadata core_raft core_os)
+glasslog_test_program(snapshot_sample SOURCES system/snapshot_sample.cpp DEPENDS core_metadata core_raft core_os)
 # metadata_test is a command of docs/tutorials/first-property.md.
 foreach(program glasslog glasslog-gui glasslog-serde determinism_test digest fake_node leaky metadata_test snapshot_sample)
     if(TARGET ${program})

@@ -1,8 +1,8 @@
 #pragma once
 
 // The lines that the window adds to a scenario: `branch`, with its `heal` steps, and `change`. The
-// window has no parser of scenarios, so this file reads and writes that much of their grammar, and
-// treats all other lines as text.
+// debugger does not link the simulator, so this file reads and writes that much of their grammar,
+// and treats all other lines as text.
 
 #include "core/base/time.hpp"
 

@@ -54,7 +54,7 @@ constexpr Duration growing_metadata_age = Duration::seconds(5);
 bool watches_partitions(const LoadSpec& load, const Scenario& scenario) {
     const auto* const member = std::get_if<MemberLoad>(&load.work);
     if (member == nullptr || member->protocol != MemberProtocol::classic) return false;
-    if (load.tuning.subscribe == "pattern") return true;
+    if (load.tuning.subscribe == SubscribeBy::pattern) return true;
     const auto is_growth = [](const Step& step) { return std::holds_alternative<GrowStep>(step); };
     return std::ranges::any_of(scenario.branches, is_growth, &Branch::step) ||
            std::ranges::any_of(scenario.blocks, [&](const Block& block) {

@@ -136,7 +136,7 @@ public:
     void tune(LoadSpec& load) {
         const std::size_t share = dice_.pick<std::size_t>({0, 0, 10, 30});
         for (const TuningOption& option : tuning_options()) {
-            const bool is_of_versions = option.word == &Tuning::versions;
+            const bool is_of_versions = option.key == "versions";
             if (is_of_versions && !plan_.has(Feature::old_clients)) continue;
             if (dice_.percent(is_of_versions ? 60 : share))
                 draw_tuning(option, load, [this] { return dice_.next(); });
@@ -378,7 +378,7 @@ private:
             MemberLoad own = common;
             if (is_mixed && (number < 2 ? number == 0 : dice_.percent(50))) {
                 own.protocol = MemberProtocol::classic;
-                own.assignor.clear();
+                own.assignor = Assignor::unset;
             }
             if (do_habits_differ && number > 0 && own.commit != CommitMode::never)
                 own.commit =
@@ -390,7 +390,7 @@ private:
     }
 
     void draw_habits(MemberLoad& member) {
-        const std::vector<std::string> assignors = assignors_of(member);
+        const std::vector<Assignor> assignors = assignors_of(member);
         if (dice_.percent(75)) member.assignor = dice_.pick(assignors);
         if (dice_.percent(member.output.empty() ? 35 : 20))
             member.commit = dice_.pick({CommitMode::automatic,

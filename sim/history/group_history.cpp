@@ -45,7 +45,7 @@ void GroupHistory::add_application(NodeId node,
     added.name = load.client;
     added.topic = load.topic;
     added.protocol = work.protocol;
-    added.assignor = work.assignor.empty() ? "range" : work.assignor;
+    added.assignor = work.assignor == Assignor::unset ? Assignor::range : work.assignor;
     added.is_static |= work.is_static;
     added.commits = work.commit != CommitMode::never;
     added.has_results = !work.output.empty();

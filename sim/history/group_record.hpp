@@ -81,7 +81,7 @@ struct ApplicationView {
     std::string name;
     std::string topic;
     MemberProtocol protocol = MemberProtocol::classic;
-    std::string assignor;
+    Assignor assignor = Assignor::range;
     bool is_static = false;
     bool commits = true;
     bool has_results = false;

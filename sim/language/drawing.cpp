@@ -157,7 +157,8 @@ std::vector<Branch> draw_admin_episode(const AdminKind& kind,
 
 void draw_tuning(const TuningOption& option, LoadSpec& load, const Draw& draw) {
     if (!fits(option, load)) return;
-    if (option.word != nullptr) load.tuning.*option.word = drawn_element(option.choices, draw);
+    if (option.word != nullptr)
+        option.word->set(load.tuning, drawn_element(option.word->choices, draw));
     if (option.count != nullptr) load.tuning.*option.count = drawn_magnitude(option.drawn, draw);
     if (option.time != nullptr) load.tuning.*option.time = drawn_milliseconds(option.drawn, draw);
 }

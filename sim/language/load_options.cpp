@@ -84,9 +84,10 @@ LoadOptions options_in(MemberLoad& load) {
     const bool is_classic = load.protocol == MemberProtocol::classic;
     const bool is_streams = load.protocol == MemberProtocol::streams;
     const bool writes = !load.output.empty();
-    const ChoiceField assignor{assignors_of(load), load.assignor, [&load](const std::string& word) {
-                                   load.assignor = word;
-                               }};
+    ChoiceField assignor = choice_field(load.assignor);
+    assignor.choices.clear();
+    for (const Assignor one : assignors_of(load))
+        assignor.choices.emplace_back(trace::spelling(one));
     const NameField process{&load.process, phrase("the name of a process")};
     LoadOptions options{
         {"assignor", assignor, 5, if_changed, !is_streams},
@@ -176,9 +177,10 @@ std::optional<std::int64_t> to_rate(std::string_view text) {
     return rate && *rate >= 0 && *rate <= rate_max ? rate : std::nullopt;
 }
 
-std::vector<std::string> assignors_of(const MemberLoad& member) {
-    if (member.protocol != MemberProtocol::classic) return {"uniform", "range"};
-    return {"range", "roundrobin", "sticky", "cooperative-sticky"};
+std::vector<Assignor> assignors_of(const MemberLoad& member) {
+    using enum Assignor;
+    if (member.protocol != MemberProtocol::classic) return {uniform, range};
+    return {range, round_robin, sticky, cooperative_sticky};
 }
 
 bool is_plain(const LoadSpec& load) {

@@ -35,7 +35,7 @@ inline constexpr std::int64_t idempotent_in_flight_limit = 5;
 std::optional<std::int64_t> to_rate(std::string_view text);
 
 // Returns the assignors that the protocol of the member has, the default first.
-std::vector<std::string> assignors_of(const MemberLoad& member);
+std::vector<Assignor> assignors_of(const MemberLoad& member);
 
 // True for a producer, a consumer or a member that needs nothing but its topic: no transactions,
 // schemas or streams.

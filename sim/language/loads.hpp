@@ -94,6 +94,20 @@ constexpr auto spellings(MemberProtocol) {
     return std::array{"classic", "consumer", "streams"};
 }
 
+// unset: the default of the protocol. Only the consumer protocol has uniform.
+enum class Assignor : std::uint8_t {
+    unset,
+    range,
+    round_robin,
+    sticky,
+    cooperative_sticky,
+    uniform
+};
+
+constexpr auto spellings(Assignor) {
+    return std::array{"", "range", "roundrobin", "sticky", "cooperative-sticky", "uniform"};
+}
+
 // When a member commits: after or before it processes the records, or on a timer.
 enum class CommitMode : std::uint8_t { after, before, automatic, never };
 
@@ -105,7 +119,7 @@ constexpr auto spellings(CommitMode) {
 struct MemberLoad {
     std::string group;
     MemberProtocol protocol = MemberProtocol::classic;
-    std::string assignor;  // empty: the default of the protocol
+    Assignor assignor = Assignor::unset;
     CommitMode commit = CommitMode::after;
     OffsetReset from = OffsetReset::earliest;
     std::int64_t poll_records_max = 10;

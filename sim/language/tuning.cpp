@@ -2,6 +2,7 @@
 
 #include "core/base/check.hpp"
 #include "core/base/text/parse.hpp"
+#include "core/trace/kinds/field_types.hpp"
 #include "sim/faults/duration_text.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/token_reader.hpp"
@@ -19,21 +20,30 @@ constexpr std::int64_t hour_ms = 3'600'000;
 constexpr std::int64_t year_ms = 365 * 24 * hour_ms;
 
 constexpr auto version_words = [] {
-    std::array<std::string_view, std::size(client_releases) + 1> words{random_versions};
-    std::ranges::copy(client_releases, words.begin() + 1);
+    std::array<const char*, std::size(client_releases) + 1> words{random_versions.data()};
+    for (std::size_t at = 1; at < words.size(); ++at)
+        words[at] = client_releases[at - 1].data();
     return words;
 }();
 
-constexpr std::string_view codec_words[]{"none", "gzip", "snappy", "lz4", "zstd"};
-constexpr std::string_view subscription_words[]{"name", "pattern"};
-constexpr std::string_view timestamp_words[]{"all", "some", "none"};
+constexpr TuningWord versions_word{
+    version_words,
+    [](const Tuning& tuning) -> std::string_view { return tuning.versions; },
+    [](Tuning& tuning, std::string_view word) { tuning.versions = word; }};
+
+template <typename Enum, Enum Tuning::* Field>
+constexpr TuningWord enum_word{
+    std::span(trace::spellings_of<Enum>).subspan(1),
+    [](const Tuning& tuning) -> std::string_view { return trace::spelling(tuning.*Field); },
+    [](Tuning& tuning, std::string_view word) {
+        tuning.*Field = *trace::Word<Enum>::from_text(word).value();
+    }};
 
 constexpr TuningOption tuning_table[]{
-    {.key = "versions", .word = &Tuning::versions, .choices = version_words},
+    {.key = "versions", .word = &versions_word},
     {.key = "compression",
      .audience = Audience::writers,
-     .word = &Tuning::compression,
-     .choices = codec_words},
+     .word = &enum_word<BatchCodec, &Tuning::compression>},
     {.key = "batch-bytes",
      .audience = Audience::writers,
      .count = &Tuning::batch_bytes,
@@ -61,8 +71,7 @@ constexpr TuningOption tuning_table[]{
      .drawn = {1, 60'000}},
     {.key = "timestamps",
      .audience = Audience::producers,
-     .word = &Tuning::timestamps,
-     .choices = timestamp_words},
+     .word = &enum_word<Timestamps, &Tuning::timestamps>},
     {.key = "pause",
      .audience = Audience::applications,
      .time = &Tuning::pause,
@@ -85,8 +94,7 @@ constexpr TuningOption tuning_table[]{
      .drawn = {2, 10'000}},
     {.key = "subscribe",
      .audience = Audience::subscribers,
-     .word = &Tuning::subscribe,
-     .choices = subscription_words},
+     .word = &enum_word<SubscribeBy, &Tuning::subscribe>},
     {.key = "decoys",
      .audience = Audience::applications,
      .count = &Tuning::decoy_weight,
@@ -96,7 +104,7 @@ constexpr TuningOption tuning_table[]{
 
 // Returns the value as it is written, or nothing if the option is not set.
 std::string tuning_text(const TuningOption& option, const Tuning& tuning) {
-    if (option.word != nullptr) return tuning.*option.word;
+    if (option.word != nullptr) return std::string(option.word->get(tuning));
     if (option.count != nullptr)
         return tuning.*option.count == 0 ? "" : std::to_string(tuning.*option.count);
     return tuning.*option.time == Duration() ? "" : duration_text(tuning.*option.time);
@@ -144,10 +152,10 @@ bool fits(const TuningOption& option, const LoadSpec& load) {
 Expected<void, Phrase> set_tuning(const TuningOption& option, std::string_view text, Tuning& into) {
     const auto [low, high] = option.legal;
     if (option.word != nullptr) {
-        if (std::ranges::count(option.choices, text) == 0)
+        if (std::ranges::count(option.word->choices, text) == 0)
             return Unexpected{
-                phrase("one of %1", fmt::format("{}", fmt::join(option.choices, ", ")))};
-        into.*option.word = text;
+                phrase("one of %1", fmt::format("{}", fmt::join(option.word->choices, ", ")))};
+        option.word->set(into, text);
     } else if (option.count != nullptr) {
         const auto count = parse_number<std::int64_t>(text);
         if (!count || *count < low || *count > high)
@@ -167,7 +175,7 @@ Expected<void, Phrase> set_tuning(const TuningOption& option, std::string_view t
 }
 
 void clear_tuning(const TuningOption& option, Tuning& into) {
-    if (option.word != nullptr) (into.*option.word).clear();
+    if (option.word != nullptr) option.word->set(into, "");
     if (option.count != nullptr) into.*option.count = 0;
     if (option.time != nullptr) into.*option.time = Duration();
 }

@@ -8,6 +8,7 @@
 #include "core/base/text/phrase.hpp"
 #include "core/base/time.hpp"
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -18,12 +19,31 @@ namespace glasslog::sim {
 
 struct LoadSpec;
 
-// An empty word, a zero and a time of zero leave the load as it is without the option.
+enum class BatchCodec : std::uint8_t { unset, none, gzip, snappy, lz4, zstd };
+
+constexpr auto spellings(BatchCodec) {
+    return std::array{"", "none", "gzip", "snappy", "lz4", "zstd"};
+}
+
+enum class SubscribeBy : std::uint8_t { unset, name, pattern };
+
+constexpr auto spellings(SubscribeBy) {
+    return std::array{"", "name", "pattern"};
+}
+
+// Which records have a timestamp.
+enum class Timestamps : std::uint8_t { unset, all, some, none };
+
+constexpr auto spellings(Timestamps) {
+    return std::array{"", "all", "some", "none"};
+}
+
+// unset, an empty word, a zero and a time of zero leave the load as it is without the option.
 struct Tuning {
     std::string versions;  // one of client_releases(), or random_versions
-    std::string compression;
-    std::string subscribe;
-    std::string timestamps;
+    BatchCodec compression = BatchCodec::unset;
+    SubscribeBy subscribe = SubscribeBy::unset;
+    Timestamps timestamps = Timestamps::unset;
     std::int64_t batch_bytes = 0;
     std::int64_t size_bytes_max = 0;
     std::int64_t burst_count = 0;
@@ -60,14 +80,20 @@ struct NumberRange {
     std::int64_t high = 0;
 };
 
+// A field that is one of a few words. The empty word leaves it unset.
+struct TuningWord {
+    std::span<const char* const> choices;
+    std::string_view (*get)(const Tuning& tuning);
+    void (*set)(Tuning& tuning, std::string_view word);
+};
+
 // Exactly one of `word`, `count` and `time` is set.
 struct TuningOption {
     std::string_view key;
     Audience audience = Audience::kafka_clients;
-    std::string Tuning::* word = nullptr;
+    const TuningWord* word = nullptr;
     std::int64_t Tuning::* count = nullptr;
     Duration Tuning::* time = nullptr;
-    std::span<const std::string_view> choices = {};
     NumberRange legal = {};
     NumberRange drawn = {};  // the part of `legal` that matters in a run of seconds
 };

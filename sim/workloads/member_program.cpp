@@ -1,5 +1,6 @@
 #include "sim/workloads/member_program.hpp"
 
+#include "core/client/group/assignors.hpp"
 #include "core/trace/event.hpp"
 #include "core/trace/kinds/group.hpp"
 #include "sim/language/load_options.hpp"
@@ -13,13 +14,6 @@ namespace {
 constexpr Duration member_poll_timeout = Duration::milliseconds(500);
 constexpr Duration member_backoff = Duration::milliseconds(100);
 constexpr Duration member_auto_commit_interval = Duration::seconds(1);
-
-client::Assignor classic_assignor(const std::string& name) {
-    if (name == "roundrobin") return client::Assignor::round_robin;
-    if (name == "sticky") return client::Assignor::sticky;
-    if (name == "cooperative-sticky") return client::Assignor::cooperative_sticky;
-    return client::Assignor::range;
-}
 
 // No coordinator accepts such an offset again, so it would make all later commits fail.
 void drop_offsets_of_former_topics(client::GroupOffsets& offsets,
@@ -39,11 +33,12 @@ client::GroupConfig member_config(const LoadSpec& spec) {
     client::GroupConfig config;
     config.group_id = load.group;
     if (load.is_static) config.instance_id = spec.client;
+    const char* const assignor = trace::spelling(load.assignor);
     if (load.protocol == MemberProtocol::classic) {
-        config.assignors = {classic_assignor(load.assignor)};
+        config.assignors = {client::assignor_named(assignor).value_or(client::Assignor::range)};
     } else {
         config.protocol = client::GroupProtocol::consumer;
-        if (!load.assignor.empty()) config.server_assignor = load.assignor;
+        if (load.assignor != Assignor::unset) config.server_assignor = assignor;
     }
     config.session_timeout = load.session_timeout;
     config.heartbeat_interval = load.heartbeat_interval;

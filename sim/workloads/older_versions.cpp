@@ -53,7 +53,7 @@ bool chooses_zstd(const Settings& settings) {
 }
 
 bool compresses_with_zstd(const LoadSpec& load) {
-    return load.tuning.compression == "zstd";
+    return load.tuning.compression == BatchCodec::zstd;
 }
 
 bool brings_zstd(const Step& step) {
@@ -109,7 +109,8 @@ VersionLimits needed_versions(const LoadSpec& load, const Scenario& setup) {
     // The newer kinds of groups assign partitions by the ids of their topics (KIP-516).
     if (has_member_epoch || std::holds_alternative<WorkerLoad>(load.work))
         need(protocol::MetadataRequest::key, 10);
-    if (load.tuning.subscribe == "pattern") need(protocol::ConsumerGroupHeartbeatRequest::key, 1);
+    if (load.tuning.subscribe == SubscribeBy::pattern)
+        need(protocol::ConsumerGroupHeartbeatRequest::key, 1);
     return needed;
 }
 

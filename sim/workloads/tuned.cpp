@@ -6,7 +6,7 @@
 namespace glasslog::sim {
 
 void tune(const Tuning& tuning, client::ProducerConfig& config) {
-    if (const auto codec = protocol::compression_named(tuning.compression))
+    if (const auto codec = protocol::compression_named(trace::spelling(tuning.compression)))
         config.compression = *codec;
     if (tuning.batch_bytes > 0) config.batch_bytes = static_cast<std::size_t>(tuning.batch_bytes);
 }
@@ -26,7 +26,8 @@ client::ProducerConfig tuned_producer(const Tuning& tuning) {
 
 // The pattern matches only the topic of the load, which is all that the checkers expect it to read.
 client::Subscription subscription_of(const LoadSpec& load) {
-    if (load.tuning.subscribe != "pattern") return {.topics = {load.topic}, .pattern = {}};
+    if (load.tuning.subscribe != SubscribeBy::pattern)
+        return {.topics = {load.topic}, .pattern = {}};
     std::string pattern;
     for (const char c : load.topic)
         pattern += c == '.' ? std::string("\\.") : std::string(1, c);
@@ -45,8 +46,8 @@ void vary(const runtime::Runtime& runtime,
                                           tuning.size_bytes_max);
         record.value = record_value(load.client, number, static_cast<std::size_t>(size));
     }
-    if (tuning.timestamps == "none" ||
-        (tuning.timestamps == "some" &&
+    if (tuning.timestamps == Timestamps::none ||
+        (tuning.timestamps == Timestamps::some &&
          runtime.random.draw("no timestamp", load.client) % 2 == 0)) {
         record.timestamp = WallTime::from_milliseconds(-1);  // as the protocol writes "none"
         return;

@@ -1,4 +1,4 @@
-glasslog_helper(fake_node SOURCES fake_node.cpp ../core/client/fake_controller.cpp DEPENDS core_broker core_os)
+glasslog_test_program(fake_node SOURCES fake_node.cpp ../core/client/fake_controller.cpp DEPENDS core_broker core_os)
 glasslog_test(cli_transcript_test LABEL fast TIMEOUT 300 SOURCES transcript_test.cpp DEPENDS fmt::fmt)
 target_compile_definitions(cli_transcript_test PRIVATE GLASSLOG_PROGRAM="$<TARGET_FILE:glasslog>")
 add_dependencies(cli_transcript_test glasslog)

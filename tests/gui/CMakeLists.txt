@@ -9,7 +9,7 @@ glasslog_test(app_test LABEL gui SIMULATES FOLDERS app course DEPENDS gui_app)
 glasslog_test(workshop_test LABEL gui TIMEOUT 3600 FOLDERS workshop SOURCES stage_layout/shown_stage.cpp
     DEPENDS gui_workshop)
 
-glasslog_helper(cluster_holder SOURCES window/live/cluster_holder.cpp DEPENDS gui_window_live)
+glasslog_test_program(cluster_holder SOURCES window/live/cluster_holder.cpp DEPENDS gui_window_live)
 glasslog_test(live_test LABEL gui FOLDERS window/live window/sources DEPENDS gui_window_live Qt6::Test)
 target_compile_definitions(live_test PRIVATE GLASSLOG_CLUSTER_HOLDER="$<TARGET_FILE:cluster_holder>")
 add_dependencies(live_test cluster_holder)

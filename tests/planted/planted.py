@@ -113,7 +113,7 @@ def parse_options():
                         help="an empty folder or an earlier scratch copy (default: build/planted/tree)")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--batch", type=int, default=8, metavar="N",
-                        help="sources in one object; with 64, the cache of the release build serves (default: 8)")
+                        help="sources in one object (default: 8)")
     parser.add_argument("--campaign", type=int, default=180, metavar="SECONDS",
                         help="rooms: CPU time of the swarms if the fast tests find nothing (default: 180)")
     parser.add_argument("--labels", default="fast|campaign|explore", metavar="REGEX",

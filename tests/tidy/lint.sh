@@ -3,7 +3,7 @@
 #
 #   lint.sh format          formats C++, and sorts the imports of Python
 #   lint.sh check           clang-format, ruff and shellcheck
-#   lint.sh new [COMMIT]    clang-tidy on the C++ files that were added since then, and mypy on such Python, except tests
+#   lint.sh new [COMMIT]    clang-tidy on the C++ files that were added since then, and mypy on such Python, except system tests
 #   lint.sh tidy COMMAND…   as the compiler launcher of the preset `lint`: clang-tidy on one object's sources
 set -euo pipefail
 
@@ -42,19 +42,22 @@ tidy() {
 
 # added COMMIT PATHSPEC…
 added() {
-    git diff --name-only --find-renames --diff-filter=A "$1" -- "${@:2}"
+    git diff --name-only --find-renames --diff-filter=A --merge-base "$1" -- "${@:2}"
     git ls-files --others --exclude-standard -- "${@:2}"
 }
 
 check_new() {
     local status=0
     if ! git cat-file -e "$1^{commit}" 2>/dev/null; then
-        echo "lint: this clone lacks the commit $1, so no file counts as new; git fetch --unshallow gets it" >&2
+        echo "lint: this clone lacks the commit $1, so no file counts as new; if it is shallow, run git fetch --unshallow" >&2
+        [ "$1" = $version_1 ]
         return
     fi
     added "$1" '*.cpp' '*.hpp' | xargs -r tests/tidy/tidy_files.py build/editor || status=1
-    added "$1" '*.py' ':!tests' | xargs -r "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/mypy" --strict \
-        --follow-imports=silent --cache-dir=build/mypy || status=1
+    # One by one, because scripts in different folders have the same name. They may call older code without annotations.
+    added "$1" '*.py' ':!tests/system' | MYPYPATH=docs/examples xargs -r -n 1 \
+        "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/mypy" --strict --allow-untyped-calls --follow-imports=silent \
+        --no-error-summary --cache-dir=build/mypy || status=1
     return $status
 }
 

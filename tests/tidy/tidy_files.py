@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """clang-tidy on some C++ files, without findings in the other files that they include: tidy_files.py BUILD FILE…
 
-Most of its time goes into the same headers, so it reads the files of a row, or of a program, as one source.
+Most of its time goes into the same headers. So if there are many files, it reads those of a row, or of a program,
+as one source, and then misses unused using-declarations and missing includes.
 """
 import json
 import os
@@ -13,6 +14,8 @@ from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
+
+ALONE_MAX = 20
 
 
 @dataclass
@@ -30,7 +33,8 @@ def groups_of(files: list[Path], commands: dict[Path, str]) -> dict[str, Group]:
         target = command.split("CMakeFiles/")[1].split(".dir/")[0]
         is_library = re.match(r"(core|sim|gui|cli)_", target) and not target.endswith("_test")
         name = target.split("_")[0] if is_library else target
-        group = groups[name if nearest == file or file.suffix == ".hpp" else f"{file.stem}-{len(groups)}"]
+        is_grouped = len(files) > ALONE_MAX and (nearest == file or file.suffix == ".hpp")
+        group = groups[name if is_grouped else str(file)]
         group.files.append(file)
         group.options |= {word for word in shlex.split(command.replace("-isystem ", "-isystem"))
                           if word.startswith(("-D", "-I", "-isystem", "-std=", "-fPIC"))}
@@ -38,10 +42,13 @@ def groups_of(files: list[Path], commands: dict[Path, str]) -> dict[str, Group]:
 
 
 def passes(source: Path, group: Group) -> bool:
-    source.write_text("".join(f'#include "{file}"\n' for file in group.files))
+    if len(group.files) == 1:
+        source = group.files[0]
+    else:
+        source.write_text("".join(f'#include "{file}"\n' for file in group.files))
     own = "|".join(re.escape(str(file)) for file in group.files)
-    done = subprocess.run(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy", f"--header-filter=^({own})$", source,
-                           "--", *sorted(group.options)], capture_output=True, text=True)
+    done = subprocess.run(["clang-tidy-19", "--quiet", "--config-file=.clang-tidy", f"--header-filter=^({own})$",
+                           source, "--", *sorted(group.options)], capture_output=True, text=True)
     if done.returncode != 0:
         print(done.stdout or done.stderr, end="", flush=True)
     return done.returncode == 0

@@ -46,7 +46,8 @@ std::string add_member_step(const std::string& topic,
                                    topic,
                                    peer.group);
     if (!is_classic) step += fmt::format(" protocol {}", trace::spelling(peer.protocol));
-    if (!peer.assignor.empty()) step += " assignor " + peer.assignor;
+    if (peer.assignor != sim::Assignor::unset)
+        step += fmt::format(" assignor {}", trace::spelling(peer.assignor));
     step += fmt::format(" {}", member_options);
     return is_classic ? fmt::format("{} {}", step, classic_member_options) : step;
 }

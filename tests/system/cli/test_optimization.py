@@ -1,6 +1,6 @@
 """A build that is not optimized says so wherever its speed could be judged; no other build does.
 
-`./run test --full` also runs these tests with the build of the demo.
+`./run test --soak` also runs these tests with the build of the demo.
 """
 import re
 

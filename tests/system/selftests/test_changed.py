@@ -37,22 +37,47 @@ def test_a_change_of_a_command_runs_no_scenario(chosen):
 
 
 @pytest.mark.parametrize(("path", "entries", "system"), [
-    ("scenarios/lessons/acks.scenario", {"scenarios_test"}, set()),
+    ("scenarios/regressions/failed-sync.scenario", {"scenarios_test"}, set()),
     ("tests/core/log/epoch_cache_test.cpp", {"storage_test", "tidy_test"}, set()),
+    ("tests/core/raft/deleted_test.cpp", {"raft_test", "tidy_test"}, set()),
     ("tests/system/storage/test_locks.py", set(), {"tests/system/storage/test_locks.py"}),
     ("tests/system/harness/cluster.py", set(), {"tests/system"}),
     ("README.md", set(), {"tests/system/docs", "tests/system/cli/test_reference.py"}),
-    ("cmake/rows.txt", {".*"}, {"tests/system"})])
+    ("cmake/rows.txt", {".*_test", "generated_scenarios"}, {"tests/system"}),
+    ("cmake/tests.cmake", {".*_test", "generated_scenarios"}, {"tests/system"})])
 def test_other_files(chosen, path, entries, system):
     assert chosen(path)[1:] == (entries, system)
+
+
+@pytest.mark.parametrize(("path", "user"), [
+    ("gui/window/talk/deck/deck.cpp", "shell_test"),
+    ("gui/controls/control.cpp", "stage_test"),
+    ("gui/locale/pt_BR.po", "tests/system/gui/test_translations.py"),
+    ("cli/up/plan.cpp", "cli_transcript_test"),
+    ("scenarios/exhibits/new.direct", "direct_test"),
+    ("scenarios/lessons/exercises/new.scenario", "exercises_test"),
+    ("tests/support/golden.hpp", "metadata_test"),
+    ("tests/support/seeds.hpp", "scenarios_test"),
+    ("tests/conformance/disk_test.cpp", "world_test"),
+    ("tests/cli/fake_node.cpp", "fake_node"),
+    ("tests/golden/wire/new.bin", "protocol_test"),
+    ("tests/golden/released/1.0/node.tar.xz", "tests/system/released/test_samples.py")])
+def test_a_file_chooses_what_uses_it(chosen, path, user):
+    assert user in set().union(*chosen(path))
+
+
+def test_every_folder_of_the_product_has_a_test_of_its_behaviour(chosen):
+    for folder in CHANGED["read_rows"]((ROOT / "cmake/rows.txt").read_text()):
+        assert chosen(f"{folder}/new.cpp")[1] > {"tidy_test"}, folder
 
 
 def test_no_difference_runs_nothing(chosen):
     assert chosen() == (set(), set(), set())
 
 
-def test_the_system_tests_of_each_folder_exist():
-    assert all((ROOT / path).is_dir() for pair in CHANGED["SYSTEM_TESTS"].items() for path in pair)
+def test_all_that_the_table_names_exists(chosen):
+    for beginning in CHANGED["ALSO"]:
+        assert all((ROOT / path).exists() for path in (beginning, *chosen(beginning + "x")[2])), beginning
 
 
 def test_the_chosen_system_tests_run(terminal):

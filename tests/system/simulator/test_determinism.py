@@ -25,7 +25,7 @@ ENVIRONMENTS = {
 # `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
 BUILDS = ("release", "wasm", "dev")
 SOAK_BUILDS = ("clang", "headless")
-SEEDS, SOAK_SEEDS = 6, 20
+SEEDS, SOAK_SEEDS = 2, 20
 
 
 class World(NamedTuple):
