@@ -65,7 +65,7 @@ private:
         } else if (has_brokers && line_.skip("quorum")) {
             scenario_.is_quorum_static = TRY(line_.take_one_of({"static", "dynamic"})) == "static";
         } else if (has_brokers && line_.skip("clients")) {
-            const auto choices = find_tuning_option("versions")->choices;
+            const auto choices = find_tuning_option("versions")->word->choices;
             scenario_.client_versions = TRY(line_.take_one_of({choices.begin(), choices.end()}));
         } else if (word.find('=') != std::string::npos) {
             TRY(take_setting(
