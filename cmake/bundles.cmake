@@ -47,10 +47,10 @@ glasslog_bundle(bundle_cluster core_log core_storage core_raft core_zookeeper co
 glasslog_bundle(bundle_sim sim_faults sim_world sim_specification sim_mistakes sim_language sim_workloads sim_cluster
     sim_run sim_search sim_fuzz sim_host)
 glasslog_bundle(bundle_checks sim_history sim_properties sim_direct sim_lab sim_checkers)
-glasslog_bundle(bundle_client core_trace core_rpc core_client core_timeline core_manual core_schema)
-glasslog_bundle(bundle_protocol core_base core_runtime core_protocol core_config)
+glasslog_bundle(bundle_client core_base core_runtime core_protocol core_config core_trace core_rpc core_client
+    core_timeline core_manual core_schema)
 glasslog_bundle(bundle_os core_os core_os_settings core_os_http)
-set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client bundle_protocol)
+set(never_catching bundle_broker bundle_cluster bundle_sim bundle_checks bundle_client)
 if(GLASSLOG_GUI)
     glasslog_bundle(bundle_gui gui_model gui_scene gui_session gui_classroom gui_controls gui_stage gui_workshop gui_app
         gui_window_paint gui_window gui_window_live gui_window_talk gui_window_shell)
@@ -60,9 +60,9 @@ endif()
 # Nobody edits and rebuilds the demo, so it can precompile more. Bundles that neither throw nor catch need no code that
 # cleans up after an exception.
 target_compile_options(shared_headers PRIVATE ${unchecked})
-target_precompile_headers(shared_headers PRIVATE <core/broker/config/config.hpp> <core/metadata/driver/service.hpp>
-    <core/replication/replica_manager.hpp> <core/timeline/snapshot/snapshot.hpp> <core/zookeeper/wire/messages.hpp>
-    <sim/language/scenario.hpp>)
+target_precompile_headers(shared_headers PRIVATE <filesystem> <nlohmann/json.hpp> <cmake/large_variants.hpp>
+    <core/broker/broker.hpp> <core/metadata/driver/service.hpp> <core/replication/replica_manager.hpp>
+    <core/timeline/snapshot/snapshot.hpp> <core/zookeeper/wire/messages.hpp>)
 foreach(bundle ${never_catching})
     target_compile_options(${bundle} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-fignore-exceptions>)
 endforeach()

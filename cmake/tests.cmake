@@ -12,7 +12,7 @@ file(WRITE ${PROJECT_BINARY_DIR}/tests.tsv "")
 
 glasslog_precompile(test_headers <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>
     <core/broker/broker.hpp> <core/metadata/driver/service.hpp> <core/protocol/api_list.hpp>
-    <core/protocol/controller_api_list.hpp> <core/timeline/snapshot/snapshot.hpp> <sim/world/world.hpp> <tests/support/precompiled.hpp>)
+    <core/protocol/controller_api_list.hpp> <core/timeline/snapshot/snapshot.hpp> <sim/world/world.hpp> <cmake/large_variants.hpp>)
 target_compile_options(test_headers PRIVATE ${GLASSLOG_TEST_FLAGS})
 target_link_libraries(test_headers PRIVATE GTest::gmock)
 

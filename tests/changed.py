@@ -22,8 +22,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 
 # A change of these can affect anything, so nothing is left out.
-BUILD_FILES = re.compile(r"(.*/)?CMakeLists\.txt|CMakePresets\.json|tests/support/precompiled\.hpp|"
-                         r"cmake/(rows\.txt|(glasslog|shared_headers|tests)\.cmake)")
+BUILD_FILES = re.compile(r"(.*/)?CMakeLists\.txt|CMakePresets\.json|"
+                         r"cmake/(rows\.txt|large_variants\.hpp|(glasslog|shared_headers|tests)\.cmake)")
 EVERYTHING = "quick_tests\n.*_test|generated_scenarios\ntests/system"
 
 # By the beginning of a path: test programs, and paths below tests/system. Every row that fits counts.

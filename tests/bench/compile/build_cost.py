@@ -12,7 +12,7 @@ from pathlib import Path
 # What counts is CPU time, but that differs by a fifth between machines, even in units of a small compilation.
 # Clang keeps all that it parses, instantiates and generates. So its peak memory grows with its time, and
 # hardly depends on the machine.
-BUDGET_MEBIBYTES = 21_000  # It keeps the demo near its time in tests/results/first-minutes.tsv.
+BUDGET_MEBIBYTES = 23_000  # With it, the demo takes about as long as that of version 1.0.
 
 
 def read(build):

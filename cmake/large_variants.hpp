@@ -1,14 +1,14 @@
 #pragma once
 
-// Part of the tests' precompiled header. The copies of these large variants take seconds to
-// instantiate, which would otherwise happen in every test program.
+// Part of the precompiled headers of the tests and the demo. The copies of these large variants
+// take seconds to instantiate, which would otherwise happen in every object.
 
 #include "core/protocol/metadata_record.hpp"
 #include "sim/run/run.hpp"
 
 #include <utility>
 
-namespace glasslog::support {
+namespace glasslog::precompiled {
 
 template <typename T>
 void copy_and_move(T& value) {
@@ -23,4 +23,4 @@ inline void instantiate(sim::Scenario& scenario, protocol::MetadataRecord& recor
     copy_and_move(record);
 }
 
-}  // namespace glasslog::support
+}  // namespace glasslog::precompiled
