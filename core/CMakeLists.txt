@@ -11,6 +11,9 @@ endif()
 target_link_libraries(core_base PUBLIC fmt::fmt)
 set_source_files_properties(base/text/json.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
     COMPILE_DEFINITIONS "JSON_NO_IO;JSON_HAS_FILESYSTEM=0;JSON_HAS_EXPERIMENTAL_FILESYSTEM=0")
+if(GLASSLOG_HOT_ONLY)
+    target_sources(core_base PRIVATE ${PROJECT_SOURCE_DIR}/cmake/optimized_strings.cpp)
+endif()
 if(GLASSLOG_WASM)
     glasslog_drop_sources(core_base "/(crc32c|sha2|pattern)\\.cpp$")
     # nlohmann-json consists of headers, so those of the host serve. They come after the target's own.

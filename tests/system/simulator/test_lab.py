@@ -9,7 +9,7 @@ import pytest
 
 from harness.place import ROOT
 
-pytestmark = [pytest.mark.quick, pytest.mark.timeout(300)]
+pytestmark = pytest.mark.timeout(300)
 
 EXAMPLES = ROOT / "docs/examples/elections"
 # Each example, with the property that it violates and the number of steps.
@@ -37,11 +37,13 @@ def with_search(body):
             "const Experiment my_experiment{.search = search};\n")
 
 
+@pytest.mark.quick
 def test_every_example_is_tested():
     assert {path.stem for path in EXAMPLES.glob("*.cpp")} == {*VERDICTS, "with-rapidcheck"}
 
 
 @pytest.mark.parametrize("name", VERDICTS)
+@pytest.mark.quick
 def test_an_example_has_its_verdict(terminal, name):
     expected = VERDICTS[name]
     # Only the exhaustive search is sure to find the shortest counter-example.
@@ -213,6 +215,7 @@ def test_an_experiment_without_a_rule_is_told_so(terminal, depth, code):
 
 
 @pytest.mark.parametrize("flag", ["--new", "--new-vote"])
+@pytest.mark.quick
 def test_a_copy_of_the_program_needs_no_other_file(terminal, tmp_path, flag):
     alone = terminal.of(shutil.copy(terminal.program, tmp_path))
 
@@ -238,6 +241,7 @@ def test_records_that_a_power_loss_took_are_not_shown_as_truncated(terminal):
     ("last-leader", 3, "eligible.", ">follower<"),
     ("longest-log-vote", 2, "voted for c2", "1 of 3 votes"),
     ("longest-log-vote", 5, "at the offset 1; c1 has r1 there", "1 of 3 votes")])
+@pytest.mark.quick
 def test_a_picture_agrees_with_its_caption(terminal, programs, tmp_path, name, stop, shown, denial):
     terminal("sim lab --trace run.trace", EXAMPLES / f"{name}.cpp", code=1)
 
@@ -371,6 +375,7 @@ def test_a_search_without_an_election_is_inconclusive(terminal, name):
     assert "nothing was tested" in output
 
 
+@pytest.mark.quick
 def test_a_missing_compiler_is_named(terminal):
     output = terminal("sim lab", EXAMPLES / "kafka.cpp", code=2,
                       env={**os.environ, "CXX": "no-such-compiler"})
@@ -378,6 +383,7 @@ def test_a_missing_compiler_is_named(terminal):
     assert "no-such-compiler: there is no such compiler" in output
 
 
+@pytest.mark.quick
 def test_direct_shrinks_the_first_of_several_seeds_that_fails(terminal, tmp_path):
     command = "sim direct raft --mistake no-log-check-in-vote --seeds 1..200 --shrink"
 
