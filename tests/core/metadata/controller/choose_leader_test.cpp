@@ -11,14 +11,14 @@
 namespace glasslog::metadata {
 namespace {
 
-struct Row {
+struct ElectionRow {
     const char* why;
     Ballot ballot;
     ElectionKind kind;
     Election elected;
 };
 
-std::vector<Row> rows() {
+std::vector<ElectionRow> rows() {
     const auto all = nodes({1, 2, 3});
     const auto online = ElectionKind::online;
     const auto preferred = ElectionKind::preferred;
@@ -83,7 +83,7 @@ std::vector<Row> rows() {
 }
 
 TEST(ElectionsTest, ElectsTheExpectedLeader) {
-    for (const Row& row : rows())
+    for (const ElectionRow& row : rows())
         EXPECT_EQ(choose_leader(row.ballot, row.kind), row.elected) << row.why;
 }
 
