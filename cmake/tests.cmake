@@ -1,12 +1,12 @@
 # What `./run test --full` builds: the programs of fast tests with sanitizers, all others for release.
 add_custom_target(fast_tests)
 add_custom_target(release_tests)
-# What `./run test` builds: both, once.
+# What `./run test` builds: both, except the programs with the label `live`, which wait for real clusters.
 add_custom_target(quick_tests)
-add_dependencies(quick_tests fast_tests release_tests)
 # What the system tests run.
 add_custom_target(system_test_programs)
 add_dependencies(release_tests system_test_programs)
+add_dependencies(quick_tests system_test_programs)
 # tests/changed.py reads the name, the sources and the libraries of each test program from here.
 file(WRITE ${PROJECT_BINARY_DIR}/tests.tsv "")
 
@@ -51,7 +51,7 @@ function(glasslog_test_program name)
 endfunction()
 
 # glasslog_test(NAME LABEL fast [SIMULATES] …): such a program with GoogleTest, as one ctest entry. SIMULATES: it spends
-# its time in simulations, and is linked for speed. Labels: docs/contributing/testing.md.
+# its time in simulations, and is linked for speed. `run` chooses the labels of each tier.
 function(glasslog_test name)
     cmake_parse_arguments(ARG "SIMULATES" "TIMEOUT" "LABEL;FOLDERS;SOURCES;DEPENDS;ARGUMENTS" ${ARGN})
     glasslog_test_program(${name} FOLDERS ${ARG_FOLDERS} SOURCES ${ARG_SOURCES} DEPENDS ${ARG_DEPENDS})
@@ -69,5 +69,8 @@ function(glasslog_test name)
         add_dependencies(fast_tests ${name})
     else()
         add_dependencies(release_tests ${name})
+    endif()
+    if(NOT ARG_LABEL STREQUAL "live")
+        add_dependencies(quick_tests ${name})
     endif()
 endfunction()

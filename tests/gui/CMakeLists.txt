@@ -10,11 +10,12 @@ glasslog_test(workshop_test LABEL gui TIMEOUT 3600 FOLDERS workshop SOURCES stag
     DEPENDS gui_workshop)
 
 glasslog_test_program(cluster_holder SOURCES window/live/cluster_holder.cpp DEPENDS gui_window_live)
-glasslog_test(live_test LABEL gui FOLDERS window/live window/sources DEPENDS gui_window_live Qt6::Test)
+glasslog_test(shell_test LABEL gui FOLDERS window/shell window/sources SOURCES window/live/interpreter_test.cpp
+    DEPENDS gui_window_shell Qt6::Test)
+glasslog_test(live_test LABEL live FOLDERS window/live DEPENDS gui_window_live Qt6::Test)
 target_compile_definitions(live_test PRIVATE GLASSLOG_CLUSTER_HOLDER="$<TARGET_FILE:cluster_holder>")
 add_dependencies(live_test cluster_holder)
-glasslog_test(browser_test LABEL gui FOLDERS window/browser DEPENDS gui_window)
-glasslog_test(shell_test LABEL gui FOLDERS window/shell DEPENDS gui_window_shell Qt6::Test)
+glasslog_test(browser_test LABEL live FOLDERS window/browser DEPENDS gui_window)
 glasslog_test(gui_test LABEL gui SIMULATES FOLDERS . DEPENDS gui_window sim_run Qt6::Test)
 target_compile_definitions(gui_test PRIVATE GLASSLOG_GUI_BINARY="$<TARGET_FILE:glasslog-gui>")
 add_dependencies(gui_test glasslog-gui)
