@@ -1,14 +1,18 @@
 #!/usr/bin/env python3
 """Chooses the tests of `./run test --changed`: changed.py BUILD COMMIT.
 
-It prints three lines: the targets to build, the ctest entries to run, and the paths for pytest.
+It prints four lines: the targets to build, the ctest entries to run, the paths whose quick system tests run, and the
+edited files of system tests, which run in the tier full.
 
 Of all tests that a changed file can affect, it takes those that see the change soonest:
 
 - for a folder of cmake/rows.txt, the test programs that name its library or mirror it, or else those of the
   nearest folders that build on it; and every scenario with one seed, whose trace hash changes with almost any
   behaviour of core or sim;
-- for a file of the tests, those that have it as a source, include it, or name its folder of tests/golden;
+- for a source, the program with its NAME_test.cpp;
+- for a file of the tests, those that have it as a source, include or import it, start its program, or name its
+  folder of tests/golden;
+- for a page or a script, the system tests that name it;
 - and what ALSO says, where neither rows.txt nor a source tells.
 """
 import re
@@ -23,8 +27,9 @@ ROOT = Path(__file__).resolve().parent.parent
 
 # A change of these can affect anything, so nothing is left out.
 BUILD_FILES = re.compile(r"(.*/)?CMakeLists\.txt|CMakePresets\.json|"
-                         r"cmake/(rows\.txt|large_variants\.hpp|(glasslog|shared_headers|tests)\.cmake)")
+                         r"cmake/(rows\.txt|\w+\.[ch]pp|(glasslog|shared_headers|tests)\.cmake)")
 EVERYTHING = "fast_tests release_tests\n.*_test|generated_scenarios\ntests/system"
+SYSTEM = "tests/system/"
 
 # By the beginning of a path: test programs, and paths below tests/system. Every row that fits counts.
 DOCS = "docs cli/test_reference.py"
@@ -58,7 +63,6 @@ ALSO = {
     "sim/host/": "guests",
     "tests/changed.py": "selftests/test_changed.py",
     "tests/conformance/": "os_test world_test",
-    "tests/demo.sh": "cli/test_demo.py",
     "tests/golden/behaviour/": "clients/test_edge_cases.py",
     "tests/golden/scenario_hashes.txt": "scenarios_test",
     "tests/planted/": "selftests/test_planted.py",
@@ -128,11 +132,33 @@ def of_folder(folder: str, below: dict[str, set[str]], programs: list[Program]) 
     return chosen
 
 
-def of_system_file(path: Path) -> set[str]:
-    """A helper counts for all tests of its subject, or of all subjects."""
-    if path.name.startswith("test_") and (ROOT / "tests/system" / path).exists():
-        return {str(path)}
-    return {path.parts[0] if any((ROOT / "tests/system" / path.parts[0]).glob("**/test_*.py")) else "."}
+@cache
+def system_files() -> list[str]:
+    return [str(file.relative_to(ROOT / SYSTEM)) for file in (ROOT / SYSTEM).rglob("*.py")]
+
+
+def is_system_test(path: str) -> bool:
+    return Path(path).match("test_*.py") and (ROOT / SYSTEM / path).exists()
+
+
+def system_tests_with(pattern: str) -> set[str]:
+    return {path for path in system_files() if is_system_test(path) and re.search(pattern, text_of(SYSTEM + path))}
+
+
+def of_system_file(path: str) -> set[str]:
+    """A helper counts for all tests of its subject and of those that import from it, or for all subjects."""
+    subject = Path(path).parts[0]
+    if is_system_test(path):
+        return {path}
+    if not any((ROOT / SYSTEM / subject).rglob("test_*.py")):
+        return {"."}
+    return {subject} | system_tests_with(rf"(?m)^(from|import) {subject}\b")
+
+
+def system_users_of(name: str) -> set[str]:
+    """What every test shares, such as the harness, names files of its own."""
+    users = (path for path in system_files() if re.search(f'["/]{re.escape(name)}"', text_of(SYSTEM + path)))
+    return set().union(*map(of_system_file, users)) - {".", "selftests/test_changed.py"}
 
 
 def of_recorded_file(path: Path, programs: list[Program]) -> set[str]:
@@ -142,40 +168,59 @@ def of_recorded_file(path: Path, programs: list[Program]) -> set[str]:
         text = "".join(text_of(file) for file in files)
         return "golden" in text.lower() and bool(names(re.sub("#include.*", "", text)))
 
-    system = ROOT / "tests/system"
     return ({program.name for program in programs if reads(*program.files())}
-            | {str(file.relative_to(system)) for file in system.rglob("test_*.py") if reads(str(file))})
+            | {file for file in system_files() if is_system_test(file) and reads(SYSTEM + file)})
+
+
+def starters_of(name: str, programs: list[Program]) -> set[str]:
+    """A test in C++ gets the path of a program as GLASSLOG_NAME, and a system test asks for programs["name"]."""
+    macro = f"GLASSLOG_{name.upper()}"
+    return system_tests_with(re.escape(f'programs["{name}"]')) | {
+        program.name for program in programs if any(macro in text_of(file) for file in program.files())}
+
+
+def of_source(path: str, programs: list[Program]) -> set[str]:
+    test = re.compile(rf"tests/{re.escape(Path(path).parts[0])}/.*/{re.escape(Path(path).stem)}_test\.cpp")
+    chosen = {one.name for one in programs if path in one.files() or any(map(test.fullmatch, one.sources))}
+    return chosen.union(*(starters_of(name, programs) for name in chosen if not name.endswith("_test")))
 
 
 def of_path(path: str, below: dict[str, set[str]], programs: list[Program]) -> set[str]:
+    is_source = path.endswith((".cpp", ".hpp"))
     chosen = {name for beginning, names in ALSO.items() if path.startswith(beginning) for name in names.split()}
-    chosen |= {program.name for program in programs if path in program.files()}
+    if is_source:
+        chosen |= of_source(path, programs)
     if folder := folder_of(path, below):
         chosen |= of_folder(folder, below, programs)
-    elif path.startswith("tests/system/") and not chosen:
-        chosen |= of_system_file(Path(path).relative_to("tests/system"))
+    elif path.startswith(SYSTEM) and not chosen:
+        chosen |= of_system_file(path.removeprefix(SYSTEM))
     elif path.startswith("tests/golden/"):
         chosen |= of_recorded_file(Path(path).relative_to("tests/golden"), programs)
     elif not chosen:  # such as a deleted test, or a file that tests read beside their sources
         chosen = {program.name for program in programs if Path(path).parent.parts[1:] and any(
             Path(path).is_relative_to(Path(source).parent) for source in program.sources if source.count("/") > 1)}
-    if path.endswith((".cpp", ".hpp", ".po")):
+    if is_source or path.endswith(".po"):
         chosen.add("tidy_test")
-    return chosen or set(DOCS.split())
+    chosen = chosen or set(DOCS.split())
+    if not is_source and Path(path).suffix not in ("", ".py"):
+        chosen |= system_users_of(Path(path).name)
+    return chosen
 
 
 def choose(paths: list[str], below: dict[str, set[str]], programs: list[Program]) -> str:
+    edited = {path for path in paths if path.startswith(SYSTEM) and is_system_test(path.removeprefix(SYSTEM))}
     if any(map(BUILD_FILES.fullmatch, paths)):
-        return EVERYTHING
+        return EVERYTHING + "\n" + " ".join(sorted(edited))
     chosen = set().union(*(of_path(path, below, programs) for path in paths))
     targets = chosen & {"glasslog-gui", *(program.name for program in programs)}
     entries = {name for name in targets if name.endswith("_test")}
-    system = {str(Path("tests/system", path)) for path in chosen - targets}
-    # pytest would run a file twice that is also in a folder of the list.
-    system = {path for path in system if not system & set(map(str, Path(path).parents))}
+    system = {str(Path(SYSTEM, path)) for path in chosen - targets}
     if system:
         targets.add("system_test_programs")
-    return "\n".join(joiner.join(sorted(part)) for joiner, part in zip(" | ", (targets, entries, system), strict=True))
+    # pytest would run a file twice that is also in a folder of the list.
+    quick = {path for path in system - edited if not system & set(map(str, Path(path).parents))}
+    parts = (targets, entries, quick, edited)
+    return "\n".join(joiner.join(sorted(part)) for joiner, part in zip(" |  ", parts, strict=True))
 
 
 def changed_paths(commit: str) -> list[str]:

@@ -9,23 +9,23 @@ set -euo pipefail
 
 readonly version_1=2d784bbc
 
-files() { git ls-files --cached --others --exclude-standard -- "$@"; }
+files() { git ls-files -z --cached --others --exclude-standard -- "$@"; }
 
-clang_format() { files '*.cpp' '*.hpp' | xargs -n 200 -P "$(nproc)" clang-format-19 "$@"; }
+clang_format() { files '*.cpp' '*.hpp' | xargs -0 -n 200 -P "$(nproc)" clang-format-19 "$@"; }
 
 ruff() { "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/ruff" check --quiet "$@"; }
 
 # Scripts without an extension are recognized by their first line.
 shell_scripts() {
     files '*.sh'
-    git grep -n -E '^#!.*[/ ](ba)?sh$' -- ':!*.sh' | sed -n 's/:1:#!.*//p'
+    git grep -n -E '^#!.*[/ ](ba)?sh$' -- ':!*.sh' | sed -n 's/:1:#!.*//p' | tr '\n' '\0'
 }
 
 check() {
     local status=0
     clang_format --dry-run --Werror || { echo "lint: ./run format repairs the format" >&2; status=1; }
     ruff || status=1
-    shell_scripts | xargs shellcheck || status=1
+    shell_scripts | xargs -0 shellcheck || status=1
     return $status
 }
 
@@ -40,10 +40,12 @@ tidy() {
     done
 }
 
-# added COMMIT PATHSPEC…
+# added COMMIT PATHSPEC…. Git sees that a file has only moved if its new name is in the index, so this uses a copy.
 added() {
-    git diff --name-only --find-renames --diff-filter=A --merge-base "$1" -- "${@:2}"
-    git ls-files --others --exclude-standard -- "${@:2}"
+    cp "$(git rev-parse --git-path index)" build/lint.index
+    local -x GIT_INDEX_FILE=build/lint.index
+    git add --intent-to-add .
+    git diff -z --name-only --find-renames --diff-filter=A --merge-base "$1" -- "${@:2}"
 }
 
 check_new() {
@@ -53,9 +55,9 @@ check_new() {
         [ "$1" = $version_1 ]
         return
     fi
-    added "$1" '*.cpp' '*.hpp' | xargs -r tests/tidy/tidy_files.py build/editor || status=1
+    added "$1" '*.cpp' '*.hpp' | xargs -0 -r tests/tidy/tidy_files.py build/editor || status=1
     # One by one, because scripts in different folders have the same name. They may call older code without annotations.
-    added "$1" '*.py' ':!tests/system' | MYPYPATH=docs/examples xargs -r -n 1 \
+    added "$1" '*.py' ':!tests/system' | MYPYPATH=docs/examples xargs -0 -r -n 1 \
         "${GLASSLOG_SYSTEM_DIR:-build/system}/venv/bin/mypy" --strict --allow-untyped-calls --follow-imports=silent \
         --no-error-summary --cache-dir=build/mypy || status=1
     return $status

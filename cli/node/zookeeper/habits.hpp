@@ -1,7 +1,6 @@
 #pragma once
 
-// Advice for people who type the commands of ZooKeeper or of old Kafka releases, which courses
-// teach, or the names that older versions of Glasslog had for some commands.
+// Advice for people who type what courses teach: commands of ZooKeeper or of old Kafka releases.
 
 #include <span>
 #include <string_view>

@@ -16,8 +16,9 @@ def chosen(programs):
     tests = CHANGED["read_programs"]((programs.build / "tests.tsv").read_text())
 
     def choose(*paths):
-        targets, entries, system = CHANGED["choose"](paths, rows, tests).split("\n")
-        return set(targets.split()), set(filter(None, entries.split("|"))), set(system.split())
+        targets, entries, quick, edited = CHANGED["choose"](paths, rows, tests).split("\n")
+        system = {*quick.split(), *(f"all of {path}" for path in edited.split())}
+        return set(targets.split()), set(filter(None, entries.split("|"))), system
     return choose
 
 
@@ -40,9 +41,8 @@ def test_a_change_of_a_command_runs_no_scenario(chosen):
     ("scenarios/regressions/failed-sync.scenario", {"scenarios_test"}, set()),
     ("tests/core/log/epoch_cache_test.cpp", {"storage_test", "tidy_test"}, set()),
     ("tests/core/raft/deleted_test.cpp", {"raft_test", "tidy_test"}, set()),
-    ("tests/system/storage/test_locks.py", set(), {"tests/system/storage/test_locks.py"}),
+    ("tests/system/storage/test_locks.py", set(), {"all of tests/system/storage/test_locks.py"}),
     ("tests/system/harness/cluster.py", set(), {"tests/system"}),
-    ("README.md", set(), {"tests/system/docs", "tests/system/cli/test_reference.py"}),
     ("cmake/rows.txt", {".*_test", "generated_scenarios"}, {"tests/system"}),
     ("cmake/tests.cmake", {".*_test", "generated_scenarios"}, {"tests/system"})])
 def test_other_files(chosen, path, entries, system):
@@ -59,7 +59,15 @@ def test_other_files(chosen, path, entries, system):
     ("tests/support/golden.hpp", "metadata_test"),
     ("tests/support/seeds.hpp", "scenarios_test"),
     ("tests/conformance/disk_test.cpp", "world_test"),
-    ("tests/cli/fake_node.cpp", "fake_node"),
+    ("tests/cli/fake_node.cpp", "tests/system/cli/test_up.py"),
+    ("tests/gui/window/live/cluster_holder.cpp", "live_test"),
+    ("sim/properties/zookeeper/ensemble_checks.hpp", "direct_test"),
+    ("cmake/optimized_strings.cpp", ".*_test"),
+    ("README.md", "tests/system/docs"),
+    ("README.md", "tests/system/cli/test_readme.py"),
+    ("docs/deploy/alerts.yml", "tests/system/operations"),
+    ("tests/demo.sh", "tests/system/cli/test_demo.py"),
+    ("tests/system/seams/checks.py", "tests/system/selftests/test_seams_checks.py"),
     ("tests/golden/wire/new.bin", "protocol_test"),
     ("tests/golden/released/1.0/node.tar.xz", "tests/system/released/test_samples.py")])
 def test_a_file_chooses_what_uses_it(chosen, path, user):
@@ -80,11 +88,18 @@ def test_all_that_the_table_names_exists(chosen):
         assert all((ROOT / path).exists() for path in (beginning, *chosen(beginning + "x")[2])), beginning
 
 
-def test_the_chosen_system_tests_run(terminal):
-    # Nothing is installed or built, and `python3` stands in for changed.py.
-    script = """source "$0" --help
-        need() { :; }; prepare() { :; }; quietly() { :; }; compile() { :; }
-        python3() { printf 'system_test_programs\\n\\ntests/system/docs/test_rules.py\\n'; }
+@pytest.mark.parametrize(("lines", "marker", "code"), [
+    ("{}\\n", "quick", 1), ("{}\\n", "quick\n@pytest.mark.serial", 1), ("{}\\n", "serial", 0), ("\\n{}", "serial", 1)])
+def test_a_chosen_system_test_that_fails_fails_the_run(terminal, tmp_path, lines, marker, code):
+    test = tmp_path / "test_failing.py"
+    test.write_text(f"import pytest\n@pytest.mark.{marker}\ndef test_fails(): assert False\n")
+    # Nothing is installed or built, and `python3` stands in for changed.py. The first path brings conftest.py.
+    paths = lines.format(f"tests/system/selftests/test_rows_drawing.py {test}")
+    script = f"""source "$0" --help
+        need() {{ :; }}; prepare() {{ :; }}; quietly() {{ :; }}; compile() {{ :; }}
+        python3() {{ printf 'system_test_programs\\n\\n{paths}\\n'; }}
         test_changed HEAD"""
 
-    assert " passed" in terminal.of("bash")("-c", script, ROOT / "run")
+    output = terminal.of("bash")("-c", script, ROOT / "run", code=code)
+
+    assert ("1 failed" if code else "1 passed") in output
