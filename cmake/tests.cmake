@@ -1,12 +1,12 @@
-# What `./run test --full` builds: the programs of fast tests with sanitizers, all others for release.
-add_custom_target(fast_tests)
-add_custom_target(release_tests)
-# What `./run test` builds: both, except the programs with the label `live`, which wait for real clusters.
-add_custom_target(quick_tests)
 # What the system tests run.
 add_custom_target(system_test_programs)
-add_dependencies(release_tests system_test_programs)
+# What `./run test` builds: all but the programs with the label `live`, which wait for real clusters.
+add_custom_target(quick_tests)
 add_dependencies(quick_tests system_test_programs)
+# What `./run test --full` builds, and what it also builds with sanitizers.
+add_custom_target(full_tests)
+add_dependencies(full_tests quick_tests)
+add_custom_target(sanitized_tests)
 # tests/changed.py reads the name, the sources and the libraries of each test program from here.
 file(WRITE ${PROJECT_BINARY_DIR}/tests.tsv "")
 
@@ -65,12 +65,14 @@ function(glasslog_test name)
         set(ARG_TIMEOUT 600)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} SKIP_RETURN_CODE 77)
-    if(ARG_LABEL STREQUAL "fast")
-        add_dependencies(fast_tests ${name})
+    if(ARG_LABEL STREQUAL "live")
+        add_dependencies(full_tests ${name})
     else()
-        add_dependencies(release_tests ${name})
-    endif()
-    if(NOT ARG_LABEL STREQUAL "live")
         add_dependencies(quick_tests ${name})
+    endif()
+    # The sanitizers see all code that runs in the simulated world when they run the scenarios.
+    if(ARG_LABEL STREQUAL "fast" AND NOT ARG_DEPENDS MATCHES "sim_")
+        set_property(TEST ${name} APPEND PROPERTY LABELS sanitized)
+        add_dependencies(sanitized_tests ${name})
     endif()
 endfunction()

@@ -28,7 +28,7 @@ ROOT = Path(__file__).resolve().parent.parent
 # A change of these can affect anything, so nothing is left out.
 BUILD_FILES = re.compile(r"(.*/)?CMakeLists\.txt|CMakePresets\.json|"
                          r"cmake/(rows\.txt|\w+\.[ch]pp|(glasslog|shared_headers|tests)\.cmake)")
-EVERYTHING = "fast_tests release_tests\n.*_test|generated_scenarios\ntests/system"
+EVERYTHING = "full_tests\n.*_test|generated_scenarios\ntests/system"
 SYSTEM = "tests/system/"
 
 # By the beginning of a path: test programs, and paths below tests/system. Every row that fits counts.

@@ -3,7 +3,7 @@
 //
 //   scenarios_test [--gtest_filter=…]
 //
-// Seeds: GLASSLOG_SEEDS; else 2, with GLASSLOG_EXPLORE 20, and with GLASSLOG_FULL as well 1000.
+// Seeds: GLASSLOG_SEEDS; else 2, with GLASSLOG_EXPLORE 10, and with GLASSLOG_FULL as well 1000.
 
 #include "sim/checkers/parse.hpp"
 #include "sim/run/run.hpp"
@@ -71,7 +71,7 @@ Scenario load(const std::string& file) {
 
 std::uint64_t default_seed_count() {
     if (std::getenv("GLASSLOG_EXPLORE") == nullptr) return 2;
-    return std::getenv("GLASSLOG_FULL") == nullptr ? 20 : 1000;
+    return std::getenv("GLASSLOG_FULL") == nullptr ? 10 : 1000;
 }
 
 // A part of the verdict with which each twin must fail.

@@ -30,7 +30,6 @@ glasslog_test(storage_test LABEL fast FOLDERS log storage DEPENDS core_storage s
     ARGUMENTS --gtest_filter=-*EveryModel)
 add_test(NAME storage_crash_every_model COMMAND storage_test --gtest_filter=*EveryModel)
 set_tests_properties(storage_crash_every_model PROPERTIES LABELS explore TIMEOUT 600)
-add_dependencies(release_tests storage_test)
 glasslog_test(raft_test LABEL fast FOLDERS raft DEPENDS core_raft sim_world rapidcheck nlohmann_json::nlohmann_json)
 glasslog_test(zookeeper_test LABEL fast FOLDERS zookeeper DEPENDS core_zookeeper sim_world)
 glasslog_test(metadata_test LABEL fast FOLDERS metadata

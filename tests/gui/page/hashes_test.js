@@ -6,13 +6,14 @@ const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 const { test } = require("node:test");
+const { glasslog } = require("./browser.js");
 const { root, simulatorOf } = require("./simulator.js");
 
 const loaded = simulatorOf(path.join(root, "build/glasslog.html"));
 const seedCount = process.env.GLASSLOG_FULL ? 200 : 10;
 
 function nativeReport(file, ...options) {
-    return JSON.parse(spawnSync(path.join(root, "build/release/bin/glasslog"), ["sim", "run", file, "--json", ...options]).stdout);
+    return JSON.parse(spawnSync(glasslog, ["sim", "run", file, "--json", ...options]).stdout);
 }
 
 test("every lesson, twin and exercise", async (context) => {

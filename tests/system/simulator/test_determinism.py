@@ -23,8 +23,8 @@ ENVIRONMENTS = {
                   "MALLOC_PERTURB_": "165", "LD_PRELOAD": "libstdc++.so.6 libc.so.6"},
     "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
 # `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
-BUILDS = ("release", "wasm", "dev")
-SOAK_BUILDS = ("clang", "headless")
+BUILDS = ("wasm",)
+SOAK_BUILDS = ("clang", "headless", "test")
 SEEDS, SOAK_SEEDS = 2, 20
 
 
@@ -91,10 +91,13 @@ def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name
     if other.resolve() == plain.program:
         pytest.skip(f"build/{name} is the build under test")
 
-    if name == "dev":
-        seeds = options.count(SEEDS)  # With sanitizers, one seed takes minutes. `headless` runs those of the soak.
-
     if found := difference(plain, World(other, environment), seeds, tmp_path):
+        pytest.fail(found)
+
+
+@pytest.mark.manual  # ./run test --full starts it when that build is ready.
+def test_the_build_with_sanitizers_has_the_same_hashes(plain, tmp_path):
+    if found := difference(plain, World(ROOT / "build/dev/bin/determinism_test", "plain"), SEEDS, tmp_path):
         pytest.fail(found)
 
 
