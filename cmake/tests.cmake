@@ -70,7 +70,7 @@ function(glasslog_test name)
     else()
         add_dependencies(quick_tests ${name})
     endif()
-    # The sanitizers see all code that runs in the simulated world when they run the scenarios.
+    # For code that runs in the simulated world, --full leaves it to the scenarios to give the sanitizers work.
     if(ARG_LABEL STREQUAL "fast" AND NOT ARG_DEPENDS MATCHES "sim_")
         set_property(TEST ${name} APPEND PROPERTY LABELS sanitized)
         add_dependencies(sanitized_tests ${name})
