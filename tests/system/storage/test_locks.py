@@ -90,7 +90,9 @@ def test_kafka_changes_no_file_of_a_running_node_and_takes_over_after_its_crash(
     nodes.run("produce", "orders", "--create-topic", input="a\n")
 
     def metadata_files():
-        return {path.name: path.read_bytes() for path in (node.data / "__cluster_metadata-0").iterdir()}
+        """The link that stops Kafka leads into /proc, whose content changes by itself."""
+        return {path.name: path.readlink() if path.is_symlink() else path.read_bytes()
+                for path in (node.data / "__cluster_metadata-0").iterdir()}
 
     node.pause()
     before = metadata_files()
