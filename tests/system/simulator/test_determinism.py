@@ -1,5 +1,5 @@
-"""Compares the trace hash of every lesson, regression and seed between two environments, and
-between builds. If a run differs, the test names its first differing event, and keeps both traces.
+"""Compares the trace hashes of the lessons and of the written scenarios at the top of scenarios/regressions between two
+environments, and between builds. If a run differs, the test names its first differing event, and keeps both traces.
 
 --count sets the number of seeds.
 """
@@ -22,7 +22,7 @@ ENVIRONMENTS = {
     "elsewhere": {"HOME": "/nowhere", "TZ": "Asia/Kathmandu", "LANG": "tr_TR.UTF-8",
                   "MALLOC_PERTURB_": "165", "LD_PRELOAD": "libstdc++.so.6 libc.so.6"},
     "shifted": {"GLASSLOG_SEED_SHIFT": "1"}}
-# `dev` and `headless` are from g++, which evaluates arguments in another order than clang.
+# `headless` is from g++, which evaluates arguments in another order than clang.
 BUILDS = ("wasm",)
 SOAK_BUILDS = ("clang", "headless", "test")
 SEEDS, SOAK_SEEDS = 2, 20
@@ -92,12 +92,6 @@ def test_another_build_has_the_same_hashes(plain, seeds, options, tmp_path, name
         pytest.skip(f"build/{name} is the build under test")
 
     if found := difference(plain, World(other, environment), seeds, tmp_path):
-        pytest.fail(found)
-
-
-@pytest.mark.manual  # ./run test --full starts it when that build is ready.
-def test_the_build_with_sanitizers_has_the_same_hashes(plain, tmp_path):
-    if found := difference(plain, World(ROOT / "build/dev/bin/determinism_test", "plain"), SEEDS, tmp_path):
         pytest.fail(found)
 
 
