@@ -52,7 +52,7 @@ endfunction()
 
 # glasslog_test(NAME LABEL fast [SIMULATES] [SHARDS N] …): such a program with GoogleTest, as one ctest entry, or as
 # NAME/1 to NAME/N. SIMULATES: it spends its time in simulations, and is linked for speed. `run` chooses the labels of
-# each tier.
+# each tier. tests/planted takes what precedes a slash in the name of an entry for its program.
 function(glasslog_test name)
     cmake_parse_arguments(ARG "SIMULATES" "TIMEOUT;SHARDS" "LABEL;FOLDERS;SOURCES;DEPENDS;ARGUMENTS" ${ARGN})
     glasslog_test_program(${name} FOLDERS ${ARG_FOLDERS} SOURCES ${ARG_SOURCES} DEPENDS ${ARG_DEPENDS})

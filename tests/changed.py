@@ -25,10 +25,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 
-# A change of these can affect anything, so nothing is left out.
+# A change of these can affect anything, so every test program runs, and every quick system test.
 BUILD_FILES = re.compile(r"(.*/)?CMakeLists\.txt|CMakePresets\.json|"
                          r"cmake/(rows\.txt|\w+\.[ch]pp|(glasslog|shared_headers|tests)\.cmake)")
-EVERYTHING = "full_tests\n.*_test|generated_scenarios\ntests/system"
+EVERYTHING = "full_tests\n.*_test|glasslog/generated_scenarios\ntests/system"
 SYSTEM = "tests/system/"
 
 # By the beginning of a path: test programs, and paths below tests/system. Every row that fits counts.

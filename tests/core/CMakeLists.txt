@@ -28,8 +28,8 @@ glasslog_test(trace_test LABEL fast FOLDERS trace timeline DEPENDS core_timeline
 glasslog_test(rpc_test LABEL fast FOLDERS rpc shard DEPENDS core_rpc core_shard sim_world)
 glasslog_test(storage_test LABEL fast FOLDERS log storage DEPENDS core_storage sim_world rapidcheck
     ARGUMENTS --gtest_filter=-*EveryModel)
-add_test(NAME storage_crash_every_model COMMAND storage_test --gtest_filter=*EveryModel)
-set_tests_properties(storage_crash_every_model PROPERTIES LABELS explore TIMEOUT 600)
+add_test(NAME storage_test/every_model COMMAND storage_test --gtest_filter=*EveryModel)
+set_tests_properties(storage_test/every_model PROPERTIES LABELS explore TIMEOUT 600)
 glasslog_test(raft_test LABEL fast FOLDERS raft DEPENDS core_raft sim_world rapidcheck nlohmann_json::nlohmann_json)
 glasslog_test(zookeeper_test LABEL fast FOLDERS zookeeper DEPENDS core_zookeeper sim_world)
 glasslog_test(metadata_test LABEL fast FOLDERS metadata

@@ -106,10 +106,8 @@ class Scratch:
         listed = json.loads(self.output("ctest", "--test-dir", BUILD, "--show-only=json-v1"))
         for test in listed["tests"]:
             properties = {one["name"]: one["value"] for one in test["properties"]}
-            # ctest omits a command whose program is not built yet. That program has the name of the test.
-            words = test.get("command", [f"{self.folder}/{BUILD}/bin/{test['name']}"])
-            programs = [Path(word).name for word in words if Path(word).parent == self.folder / BUILD / "bin"]
-            yield test["name"], properties["LABELS"], sources.get(test["name"], []), programs
+            program = test["name"].partition("/")[0]
+            yield test["name"], properties["LABELS"], sources.get(program, []), [program]
 
     def contains_mutant(self, program):
         """True if the planted file is compiled into the program, or into one that the program starts."""

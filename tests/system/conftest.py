@@ -120,7 +120,7 @@ def options(pytestconfig):
 def programs(options):
     """The programs of the build directory."""
     builds = HERE.parent.parent / "build"
-    default = builds / ("test" if (builds / "test" / "bin").is_dir() else "release")
+    default = builds / ("test" if (builds / "test/bin/glasslog").exists() else "release")
     return Programs(options.build or default)
 
 

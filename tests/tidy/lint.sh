@@ -42,9 +42,9 @@ tidy() {
 
 # added COMMIT PATHSPEC…. Git sees that a file has only moved if its new name is in the index, so this uses a copy.
 added() {
-    cp "$(git rev-parse --git-path index)" build/lint.index
+    cp "$(git rev-parse --git-path index)" build/lint.index || return
     local -x GIT_INDEX_FILE=build/lint.index
-    git add --intent-to-add .
+    git add --intent-to-add . || return
     git diff -z --name-only --find-renames --diff-filter=A --merge-base "$1" -- "${@:2}"
 }
 

@@ -43,8 +43,8 @@ def test_a_change_of_a_command_runs_no_scenario(chosen):
     ("tests/core/raft/deleted_test.cpp", {"raft_test", "tidy_test"}, set()),
     ("tests/system/storage/test_locks.py", set(), {"all of tests/system/storage/test_locks.py"}),
     ("tests/system/harness/cluster.py", set(), {"tests/system"}),
-    ("cmake/rows.txt", {".*_test", "generated_scenarios"}, {"tests/system"}),
-    ("cmake/tests.cmake", {".*_test", "generated_scenarios"}, {"tests/system"})])
+    ("cmake/rows.txt", {".*_test", "glasslog/generated_scenarios"}, {"tests/system"}),
+    ("cmake/tests.cmake", {".*_test", "glasslog/generated_scenarios"}, {"tests/system"})])
 def test_other_files(chosen, path, entries, system):
     assert chosen(path)[1:] == (entries, system)
 

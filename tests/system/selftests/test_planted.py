@@ -1,4 +1,5 @@
 """Tests tests/planted/planted.py and its tables without compiling anything."""
+import json
 import subprocess
 import sys
 from types import SimpleNamespace
@@ -11,7 +12,7 @@ sys.path.append(str(ROOT / "tests" / "planted"))
 
 import finders  # noqa: E402
 import planted  # noqa: E402
-from scratch import Error, Scratch  # noqa: E402
+from scratch import BUILD, Error, Scratch  # noqa: E402
 
 from tables import Mutant, rooms  # noqa: E402
 
@@ -147,3 +148,16 @@ def test_a_search_that_cannot_start_is_an_error(find, room):
 
     with pytest.raises(Error, match="no such file"):
         find(scratch, Mutant("a.cpp", "x", "y", room, "log-contiguous"), SimpleNamespace(seeds=None))
+
+
+def test_an_entry_of_ctest_names_its_program_even_before_that_is_built(lab, programs):
+    entries = subprocess.check_output(["ctest", "--test-dir", programs.build, "--show-only=json-v1"], text=True)
+    unbuilt = [{"name": test["name"], "properties": test["properties"]}
+               for test in json.loads(entries)["tests"] if not test["name"].startswith("page_")]
+    lab.scratch.output = lambda *_: json.dumps({"tests": unbuilt})
+    (lab.scratch.folder / BUILD).mkdir(parents=True, exist_ok=True)
+    known = (programs.build / "tests.tsv").read_text()
+    (lab.scratch.folder / BUILD / "tests.tsv").write_text(known)
+
+    for name, _, _, (program,) in lab.scratch.tests():
+        assert program == "glasslog" or f"\n{program}\t" in f"\n{known}", name
