@@ -15,6 +15,7 @@ install(FILES ${package_files}/sysusers.conf DESTINATION lib/sysusers.d RENAME g
 # The patterns are what the examples leave in a source tree, such as the keys of the secure stack.
 install(DIRECTORY docs/ TYPE DOC USE_SOURCE_PERMISSIONS COMPONENT Server
     REGEX "/docs/examples/.*/(secrets|\\.venv|lib|node_modules|target|__pycache__)$" EXCLUDE)
+install(FILES CHANGELOG.md TYPE DOC COMPONENT Server)
 install(FILES LICENSE TYPE DOC RENAME copyright COMPONENT Server)
 
 # install_output(FILE COMPONENT PROGRAM ARGUMENT…): installs what the program prints as FILE, below the data directory.

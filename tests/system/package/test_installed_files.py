@@ -77,6 +77,7 @@ def test_the_files_agree_with_each_other(root):
     assert "listeners=PLAINTEXT://127.0.0.1:9092" in (root / SETTINGS).read_text().splitlines()
     assert (root / (ROOT / "cmake/package/conffiles").read_text().strip().lstrip("/")).is_file()
     assert (root / unit_value(root, "Documentation").removeprefix("file:").lstrip("/")).is_file()
+    assert (root / "usr/share/doc/glasslog/CHANGELOG.md").is_file(), "docs/how-to/upgrade.md begins with it"
     users = (root / "usr/lib/sysusers.d/glasslog.conf").read_text()
     assert re.search(f"^u {unit_value(root, 'User')} ", users, re.M)
 
