@@ -65,7 +65,19 @@ void SmallFiles::read_meta(Entries entries,
             if (writers != Writers::unchecked && authorship_.has_unsealed_records)
                 is_meta_foreign_ &= may_be_rewritten_by_kafka(*pair);
             meta_ = judge_pair(*pair, is_meta_foreign_);
-            done(meta_.content);
+            if (meta_.state != PairState::copy_damaged || !meta_.content ||
+                as_text(meta_.content->view()).ends_with('\n'))
+                return done(meta_.content);
+            // The rest of a shortened id would pass for an id, and would get a new checked copy.
+            report_damage(runtime_.trace,
+                          meta_.damaged_path(in(meta_file_name)),
+                          meta_.reason,
+                          "it cannot be written again");
+            done(Unexpected{IoError{
+                .code = IoCode::failed,
+                .subject = in(meta_file_name),
+                .detail = "it ends within a line, and its checked copy cannot replace it; compare "
+                          "its cluster.id with that of another node, and end its last line"}});
         };
     list_folder(0, writers, [this, pair, judge = std::move(judge)](auto) mutable {
         runner_.run(read_pair(in(meta_file_name), pair), std::move(judge));
