@@ -75,7 +75,14 @@ bool PartitionLog::Cleaner::is_due(const DirtyRange& range,
     // precaution, a pass for an expired horizon waits instead of rewriting them. `plan_of` asserts
     // it.
     if (range.start > readable_end(request)) return false;
-    if (horizon_ && *horizon_ <= request.now && !keeps_expired(request)) return true;
+    if (horizon_ && *horizon_ <= request.now && !keeps_expired(request)) {
+        // The clean end can lie within a segment, which a pass rewrites as a whole. So it also
+        // waits until the rest of that segment is committed, or the next leader could truncate a
+        // compacted segment. The scenario `expiry-waits-for-a-commit` checks it.
+        return std::ranges::none_of(durable_segments(), [&](const SegmentSummary& one) {
+            return one.base < range.start && one.end > readable_end(request);
+        });
+    }
     if (range.end == range.start || blocked_ == Extent{range.start, readable_end(request)})
         return false;
     // The first timestamp is unknown if recovery has not read the segment: it counts as old.
