@@ -6,6 +6,7 @@
 #include "core/broker/cluster/growth_requests.hpp"
 #include "core/broker/cluster/isr_changes.hpp"
 #include "core/broker/cluster/log_reports.hpp"
+#include "core/broker/cluster/outage_watch.hpp"
 #include "core/broker/cluster/registrar.hpp"
 #include "core/broker/config/node_directories.hpp"
 #include "core/broker/config/node_options.hpp"
@@ -185,9 +186,11 @@ private:
                         std::move(hooks),
                         config_.is_metadata_apart);
         const auto stop_node = [this](IoError error) { lose(std::move(error)); };
-        disks_.emplace(runtimes_.front(),
-                       config_,
-                       DiskWatch::Parts{table_, directories_, *places_, metadata_disk_, stop_node});
+        const auto looked = [this](Duration interval) { outages_->look(interval); };
+        disks_.emplace(
+            runtimes_.front(),
+            config_,
+            DiskWatch::Parts{table_, directories_, *places_, metadata_disk_, stop_node, looked});
         log(trace::LogLevel::info, opened_text(config_, *opened_));
         listen_here();
     }
@@ -626,7 +629,9 @@ private:
         if (is_stopping_ || has_lost_disk_ || is_serving_) return;
         is_serving_ = true;
         growth_.emplace(runtimes_.front(), *channel_, config_);
-        disks_->serve(*channel_, zookeeper_ ? zookeeper_->epoch() : registrar_->epoch());
+        const BrokerEpoch& epoch = zookeeper_ ? zookeeper_->epoch() : registrar_->epoch();
+        outages_.emplace(reactor0(), *channel_, epoch);
+        disks_->serve(*channel_, epoch);
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             const ReactorId id(static_cast<std::int32_t>(i));
             reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
@@ -741,6 +746,7 @@ private:
 
     Describing describing_;
     std::optional<ControlledShutdown> shutdown_;
+    std::optional<OutageWatch> outages_;
     std::optional<DiskWatch> disks_;
     StartWatch start_watch_{runtimes_.front(), config_};
     Started result_;

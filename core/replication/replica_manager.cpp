@@ -276,6 +276,8 @@ public:
 
     bool has_failed(std::size_t directory) const { return replicas_.has_failed(directory); }
 
+    const ReplicaFetchers& fetchers() const { return fetchers_; }
+
     void set_disks(DiskNews news) {
         if (is_stopping_) return;
         const bool has_changed = news != guard_.news();
@@ -717,6 +719,10 @@ WireError ReplicaManager::move(const PartitionId& partition, std::size_t directo
 
 bool ReplicaManager::has_failed(std::size_t directory) const {
     return core_->has_failed(directory);
+}
+
+std::vector<NodeId> ReplicaManager::leaders_silent_for(Duration time) const {
+    return core_->fetchers().leaders_silent_for(time);
 }
 
 void ReplicaManager::set_disks(DiskNews news) {

@@ -125,6 +125,9 @@ public:
     // Called when the condition of a disk has changed, and regularly while one is full.
     void set_disks(DiskNews news);
 
+    // Returns the leaders that have answered no Fetch of this reactor for so long.
+    std::vector<NodeId> leaders_silent_for(Duration time) const;
+
     // See DiskNews::is_outdated.
     bool is_outdated() const;
 

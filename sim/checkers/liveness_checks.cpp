@@ -304,6 +304,9 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(
                     committed_end_on(cluster_.world(), state.leader, {topic->id, own}, log),
                 .log_end = log.log_end,
                 .min_isr = std::min<std::int64_t>(min_isr, std::ssize(state.replicas))};
+            if (const auto missed = missed_successor(topology_, controller, state, leader.min_isr))
+                found.push_back(
+                    {&property::partitions_available, partition + ": " + *missed, partition});
             auto text = partition_available(topology_, controller, state, leader);
             if (!text || may_await_replica(controller, state) ||
                 may_await_command(controller, state))

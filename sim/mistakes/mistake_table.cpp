@@ -281,6 +281,11 @@ constexpr Mistake mistakes_of_controller[]{
      .planted_in = in_scenarios | in_partitions,
      .plant = [](PlantedRules& r) {
          r.controller.recovery = metadata::RecoveryRule::last_known_leader; }},
+    {.name = "cut-off-leader-stays",
+     .about = "As in Apache Kafka, a leader that reaches the controller, but too few followers to "
+              "commit, keeps its partition.",
+     .plant = [](PlantedRules& r) {
+         r.controller.cut_off_leader = metadata::CutOffLeaderRule::stays; }},
     {.name = "fenced-replica-joins-isr",
      .about = "Fenced brokers and former incarnations can join the ISR.",
      .source = "KIP-841, KIP-903",

@@ -366,6 +366,28 @@ std::optional<std::string> isr_heals(const metadata::PartitionState& state, bool
     return std::nullopt;
 }
 
+std::optional<std::string> missed_successor(const Topology& topology,
+                                            NodeId controller,
+                                            const metadata::PartitionState& state,
+                                            std::int64_t min_isr) {
+    const auto linked_count = std::ranges::count_if(state.replicas, [&](NodeId node) {
+        return topology.are_linked(node, controller) && topology.are_linked(node, state.leader);
+    });
+    if (linked_count == 0 || linked_count >= min_isr) return std::nullopt;
+    std::vector<NodeId> cut_off = state.replicas;
+    std::erase_if(cut_off, [&](NodeId node) {
+        return !topology.are_linked(node, controller) || topology.are_linked(node, state.leader);
+    });
+    for (const NodeId node : cut_off) {
+        const bool is_complete = metadata::contains(state.isr, node) ||
+                                 metadata::contains(state.eligible_leader_replicas, node);
+        const auto is_linked = [&](NodeId other) { return topology.are_linked(node, other); };
+        if (is_complete && std::ranges::count_if(cut_off, is_linked) >= min_isr)
+            return fmt::format("the leader is cut off, but node {} does not take over", node);
+    }
+    return std::nullopt;
+}
+
 std::optional<std::string> partition_available(const Topology& topology,
                                                NodeId controller,
                                                const metadata::PartitionState& state,

@@ -261,6 +261,13 @@ struct LeaderProgress {
     std::int64_t min_isr = 1;
 };
 
+// A leader that reaches too few replicas to commit must give way to a complete one that reaches
+// enough.
+std::optional<std::string> missed_successor(const Topology& topology,
+                                            NodeId controller,
+                                            const metadata::PartitionState& state,
+                                            std::int64_t min_isr);
+
 // What the partition still has to achieve. The text stays the same until it makes progress.
 std::optional<std::string> partition_available(const Topology& topology,
                                                NodeId controller,

@@ -17,8 +17,6 @@ namespace glasslog::broker {
 
 namespace {
 
-constexpr std::size_t handed_over_count_max = 2'000;  // in one request
-
 storage::Job probe_of(const std::string& directory) {
     constexpr storage::FileSlot slot{0};
     const std::string path = directory + "/.probe";
@@ -84,6 +82,7 @@ void DiskWatch::look() {
     if (channel_ == nullptr) return;
     tell_reactors();
     hand_over();
+    parts_.looked(interval_);
     look_for_lost_writes();
 }
 
@@ -174,7 +173,7 @@ std::vector<protocol::Handover> DiskWatch::handovers() {
             parts_.table.reactors.front()->image().find_partition(id.topic, id.index);
         const bool can_leave = partition != nullptr && partition->isr.size() > 1 &&
                                std::ranges::count(partition->isr, config_.node_id) > 0;
-        if (can_leave && listed.size() < handed_over_count_max)
+        if (can_leave && listed.size() < protocol::Handover::count_max)
             listed.push_back({id.topic, id.index});
     }
     return listed;

@@ -39,6 +39,7 @@ public:
         replication::DirectorySet& places;
         const storage::PatientDisk& metadata_disk;
         UniqueFunction<void(IoError)> stop_node;  // called when the first directory has failed
+        UniqueFunction<void(Duration interval)> looked;  // called at each look after serve()
     };
 
     // The directories must be open. Begins to watch.

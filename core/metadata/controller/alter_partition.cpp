@@ -198,15 +198,23 @@ Response Controller::decide(const AlterPartitionRequest& request,
                             const Moment& at,
                             Records& records) {
     AlterPartitionResponse response;
-    const bool is_handover = request.topics.empty() && request.log_reports.empty();
-    if (is_handover && request.handovers.empty() && !request.hands_over_all) return response;
+    const bool is_bare = request.topics.empty() && request.log_reports.empty();
+    const bool is_handover = is_bare && (!request.handovers.empty() || request.hands_over_all);
+    if (is_bare && !is_handover && request.links.avoided.empty()) {
+        if (!is_stale(request.broker_id, request.broker_epoch))
+            soft_.links.erase(request.broker_id);
+        return response;
+    }
     if (is_stale(request.broker_id, request.broker_epoch)) {
         response.error_code = WireError::stale_broker_epoch;
         return response;
     }
     std::set<PartitionRef> decided;
     response.has_read_reports = request.topics.empty();
+    if (is_bare && !request.links.avoided.empty())
+        note_links(request.broker_id, request.links, at.now);
     if (is_handover) hand_over(request, records);
+    if (is_bare && !is_handover) replace_silent_leaders(request.broker_id, records);
     for (const protocol::LogReport& report : request.log_reports) {
         if (request.topics.empty() &&
             decided.insert({report.topic_id, report.partition_index}).second)

@@ -138,6 +138,7 @@ Decision Controller::on_timer(const Moment& at) {
     if (fence_expired(at.now, decision.records)) {
         // Other expired sessions follow in the next call, after these records are replayed.
     } else if (soft_.balance_at <= at.now) {
+        soft_.forget_old_links(at.now);
         move_leaders_back(decision.records);
         const bool is_capped = decision.records.size() >= options_.elections_per_pass_max;
         soft_.balance_at = is_capped ? at.now : at.now + options_.balance_interval;

@@ -184,6 +184,7 @@ private:
                           BrokerStep step,
                           Records& records) const;
     void unfence(const Broker& broker, Records& records) const;
+    void elect_where_leaderless(NodeId broker, Records& records) const;
     void begin_shutdown(const Broker& broker, Records& records) const;
     Offset lowest_active_offset() const;
 
@@ -193,11 +194,18 @@ private:
         const Topic& topic,
         const protocol::AlterPartitionRequest::Partition& wanted,
         Records& records) const;
-    void hand_over(const protocol::AlterPartitionRequest& request, Records& records) const;
     protocol::WireError assign_directory(const protocol::AssignReplicasToDirsRequest& request,
                                          const PartitionRef& which,
                                          const Uuid& directory,
                                          Records& records) const;
+
+    // handovers.cpp
+    void hand_over(const protocol::AlterPartitionRequest& request, Records& records) const;
+    void note_links(NodeId sender, const protocol::LinkReport& report, Instant now);
+    bool is_avoided(NodeId broker) const;
+    void replace_silent_leaders(NodeId sender, Records& records) const;
+    std::optional<PartitionTarget> relief_of(const PartitionState& partition,
+                                             std::int64_t min_isr) const;
 
     // elect_leaders.cpp
     ChangeScope scope_of(const Topic& topic, ElectionKind kind) const;

@@ -389,6 +389,7 @@ void Controller::move_leaders_back(Records& records) const {
         for_each_partition(*topic, [&](PartitionIndex index, const PartitionState& state) {
             if (records.size() >= options_.elections_per_pass_max) return false;
             if (state.leader == no_node || state.leader == state.replicas.front()) return true;
+            if (is_avoided(state.replicas.front())) return true;
             ignore(elect_leader(*topic, index, ElectionKind::preferred, records),
                    "the next pass retries");
             return true;

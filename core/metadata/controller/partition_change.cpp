@@ -143,6 +143,7 @@ private:
         const NodeId node = after_.replicas[at];
         const Presence& presence = scope_.presence;
         if (node == presence.leaves || node == presence.unclean) return false;
+        if (target_.successor != no_node && node != target_.successor) return false;
         const Broker* broker = scope_.image.find_broker(node);
         if (broker == nullptr) return false;
         if (node != presence.returns && !is_active(scope_.image, node)) return false;

@@ -59,6 +59,7 @@ struct PartitionTarget {
     // Without eligible leader replicas: if this one is left as the last member of the ISR, it leads
     // again only if its log is the most complete. `last_known_elr` then names it.
     NodeId doubted = no_node;
+    NodeId successor = no_node;  // If it is set, no other replica may lead.
 };
 
 // Returns the record that leads from `before` to `target`; nullopt if nothing changes.

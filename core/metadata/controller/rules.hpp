@@ -45,6 +45,10 @@ enum class ProducerIdRule : std::uint8_t { logged, answered_only };
 // metadata still counts the replica.
 enum class ReassignmentEpochRule : std::uint8_t { removal_bumps, by_leader_only };
 
+// What happens to a leader that reaches the controller, but too few of its followers to commit.
+// stays: it refuses writes for as long as that lasts (Kafka 4.3).
+enum class CutOffLeaderRule : std::uint8_t { is_replaced, stays };
+
 class LeaderChooser;
 
 struct Rules {
@@ -58,6 +62,7 @@ struct Rules {
     TopicIdentity topic_identity = TopicIdentity::id;
     ProducerIdRule producer_ids = ProducerIdRule::logged;
     ReassignmentEpochRule reassignment_epoch = ReassignmentEpochRule::removal_bumps;
+    CutOffLeaderRule cut_off_leader = CutOffLeaderRule::is_replaced;
     LeaderChooser* chooser = nullptr;  // If it is set, it replaces choose_leader().
 };
 

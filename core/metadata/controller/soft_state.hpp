@@ -8,6 +8,7 @@
 #include "core/protocol/messages/cluster/log_report.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -34,12 +35,24 @@ struct ReportedLogs {
     std::map<NodeId, Entry> entries;
 };
 
+// The last protocol::LinkReport of a broker, without the ids that are not registered.
+struct ReportedLinks {
+    // After this time without a repetition, its broker or its withdrawal has been lost.
+    static constexpr Duration lifetime = Duration::seconds(3);
+
+    Instant at;
+    std::set<NodeId> avoided;
+    std::set<NodeId> silent_leaders;
+    std::set<NodeId> reached;
+};
+
 struct SoftState {
     using Partition = std::pair<Uuid, PartitionIndex>;
 
     std::map<Partition, ReportedLogs> reports;
     // For partitions whose ISR has fallen below two members; see LogComparison::witnesses.
     std::map<Partition, std::vector<NodeId>> witnesses;
+    std::map<NodeId, ReportedLinks> links;
     std::map<NodeId, BrokerSession> sessions;  // for each live broker, fenced or not
     Instant balance_at = Instant::never();     // next move of leaders to preferred replicas
     Instant unclean_at = Instant::never();     // next unclean elections
@@ -49,6 +62,12 @@ struct SoftState {
     Instant next_deadline() const;
 
     bool is_alive(NodeId broker, Instant now) const;
+
+    void forget_old_links(Instant now) {
+        std::erase_if(links, [now](const auto& one) {
+            return now - one.second.at > ReportedLinks::lifetime;
+        });
+    }
 };
 
 }  // namespace glasslog::metadata

@@ -206,6 +206,7 @@ void ReplicaFetcher::send(protocol::FetchRequest request, Sent sent) {
     session_epoch_ = session_epoch_ == INT32_MAX ? 1 : session_epoch_ + 1;
     if (is_first) session_epoch_ = 1;
     sent_.push_back(std::move(sent));
+    unanswered_since_ = std::min(unanswered_since_, runtime_.clock.now());
     client_->send<FetchResponse>(
         std::move(request),
         {.timeout = options_.request_timeout, .version_min = with_topic_ids},
@@ -217,6 +218,7 @@ void ReplicaFetcher::send(protocol::FetchRequest request, Sent sent) {
 void ReplicaFetcher::answered(const Answer& answer) {
     const Sent sent = std::move(sent_.front());
     sent_.pop_front();
+    if (answer) unanswered_since_ = sent_.empty() ? Instant::never() : runtime_.clock.now();
     // The response belongs to an abandoned session. It refers to positions that the new session has
     // replaced, and would be judged by the wrong ones.
     if (sent.session != session_number_) return pump_soon();

@@ -58,6 +58,9 @@ public:
 
     bool is_idle() const { return partitions_.empty(); }
 
+    // When the first Fetch after the leader's last response was sent; never() without such a Fetch.
+    Instant unanswered_since() const { return unanswered_since_; }
+
 private:
     // What the leader knows about a partition.
     struct Position {
@@ -130,6 +133,7 @@ private:
     std::uint64_t write_round_ = 0;     // raised when the next request stops waiting for them
     runtime::Timer write_timer_;
     Instant not_before_;  // after a failed request
+    Instant unanswered_since_ = Instant::never();
     std::uint32_t failure_count_ = 0;
     bool is_pump_posted_ = false;
     runtime::Timer wake_timer_;

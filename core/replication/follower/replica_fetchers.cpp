@@ -28,6 +28,16 @@ void ReplicaFetchers::stop() {
     leaders_.clear();
 }
 
+std::vector<NodeId> ReplicaFetchers::leaders_silent_for(Duration time) const {
+    const Instant now = runtime_.clock.now();
+    std::vector<NodeId> silent;
+    for (const auto& [leader, fetcher] : fetchers_) {
+        const Instant since = fetcher->unanswered_since();
+        if (since <= now && now - since >= time) silent.push_back(leader);
+    }
+    return silent;
+}
+
 void ReplicaFetchers::update(const PartitionId& id) {
     const bool is_planned = !changed_.empty();
     changed_.insert(id);

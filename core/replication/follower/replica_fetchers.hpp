@@ -28,6 +28,8 @@ public:
     // The endpoints of brokers may have changed.
     void apply(metadata::ImagePtr image);
 
+    std::vector<NodeId> leaders_silent_for(Duration time) const;
+
     void stop();
 
 private:

@@ -299,6 +299,24 @@ TEST(PartitionAvailableTest, DemandsOnlyWhatTheLinksAllow) {
     EXPECT_EQ(under(Cut{b1, b2}, {b1}), std::nullopt);
 }
 
+TEST(PartitionAvailableTest, DemandsThatACompleteReplicaReplacesALeaderThatIsCutOff) {
+    const NodeId b2(2);
+    const NodeId b3(3);
+    const NodeId controller(4);
+    const auto with = [&](std::vector<NodeId> eligible, const Fault& further) {
+        const std::vector<FaultReport> faults{{.fault = Cut{b1, b2}},
+                                              {.fault = Cut{b1, b3}},
+                                              {.fault = further}};
+        metadata::PartitionState state{.replicas = {b1, b2, b3}, .isr = {b1}, .leader = b1};
+        state.eligible_leader_replicas = std::move(eligible);
+        return missed_successor(Topology({b1, b2, b3, controller}, faults), controller, state, 2);
+    };
+
+    EXPECT_THAT(with({b3}, Reset{b2, b3}), Optional(HasSubstr("node 3 does not take over")));
+    EXPECT_EQ(with({}, Reset{b2, b3}), std::nullopt);
+    EXPECT_EQ(with({b3}, Cut{b2, b3}), std::nullopt);
+}
+
 TEST(AckedRecordsKeptTest, GuaranteesNothingToAProducerWithoutAcknowledgements) {
     History history;
     history.acked("p1", history.produced("p1"), {.partition = {"orders", zero}});

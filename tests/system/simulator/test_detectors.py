@@ -50,6 +50,7 @@ FULL = [
     (f"{REGRESSIONS}/compaction-swarm", "swap-without-sync", "synced-is-durable indexes-agree"),
     (f"{REGRESSIONS}/compaction-swarm", "producer-batch-dropped", "producer-state-kept"),
     (f"{REGRESSIONS}/short/storage-swarm", "sync-answers-unwritten", "high-watermark-sound last-stable-offset-exact"),
+    (f"{SEARCHES}/cut-off-leader", "cut-off-leader-stays", "partitions-available"),
     (f"{SEARCHES}/failed-sync", "fsync-gate", "no-false-damage"),
     (f"{SEARCHES}/scrubbed-damage", "trusts-disk", "damage-reported damage-repaired"),
     (f"{SEARCHES}/lone-damage", "trusts-disk", "damaged-replica-waits last-copy-kept"),

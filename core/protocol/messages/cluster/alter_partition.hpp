@@ -68,9 +68,10 @@ struct AlterPartitionRequest {
     BrokerEpoch broker_epoch{-1};
     std::vector<Topic> topics;
     std::vector<LogReport> log_reports = {};  // only in a request without topics
-    // These two count only in a request that has nothing else.
+    // These three count only in a request without topics and log reports.
     std::vector<Handover> handovers = {};
     bool hands_over_all = false;
+    LinkReport links = {};
 
     static void walk(auto& self, auto& w) {
         w.field("broker_id", self.broker_id);
@@ -79,6 +80,9 @@ struct AlterPartitionRequest {
         w.array("log_reports", self.log_reports, tagged(first_own_tag));
         w.array("handovers", self.handovers, tagged(first_own_tag + 1));
         w.field("hands_over_all", self.hands_over_all, tagged(first_own_tag + 2));
+        w.array("silent_leaders", self.links.silent_leaders, tagged(first_own_tag + 3));
+        w.array("reached_brokers", self.links.reached, tagged(first_own_tag + 4));
+        w.array("avoided_brokers", self.links.avoided, tagged(first_own_tag + 5));
     }
 
     friend bool operator==(const AlterPartitionRequest&, const AlterPartitionRequest&) = default;

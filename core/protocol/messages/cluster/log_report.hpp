@@ -59,8 +59,11 @@ struct LogReport {
     friend bool operator==(const LogReport&, const LogReport&) = default;
 };
 
-// Names a replica whose disk has stalled or is full, and that should leave the ISR.
+// Names a replica that should leave the ISR, because its disk has stalled or is full, or a reactor
+// of its broker hangs.
 struct Handover {
+    static constexpr std::size_t count_max = 2'000;  // that a broker puts into one request
+
     Uuid topic_id;
     PartitionIndex partition_index;
 
@@ -70,6 +73,18 @@ struct Handover {
     }
 
     friend bool operator==(const Handover&, const Handover&) = default;
+};
+
+// What a broker reports once a second while it avoids any broker. An empty report withdraws the
+// last.
+struct LinkReport {
+    // These must not lead: former silent leaders that answer no probe yet, or the broker itself
+    // while one of its reactors hangs.
+    std::vector<NodeId> avoided;
+    std::vector<NodeId> silent_leaders;  // They answer neither its Fetch requests nor its probes.
+    std::vector<NodeId> reached;         // the other brokers that answer it
+
+    friend bool operator==(const LinkReport&, const LinkReport&) = default;
 };
 
 }  // namespace glasslog::protocol
