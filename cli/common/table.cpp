@@ -32,4 +32,18 @@ std::string aligned_text(TextRows rows) {
     return text;
 }
 
+std::string csv_cell(std::string_view text) {
+    constexpr std::string_view formula_signs = "=+-@\t\r";
+    constexpr std::string_view separators = ";\t\r\n";
+    std::string out;
+    bool is_at_start = true;
+    for (const char c : text) {
+        if (is_at_start && formula_signs.find(c) != std::string_view::npos) out += '\'';
+        if (c == '"') out += '"';
+        out += c;
+        if (c != ' ' && c != '"') is_at_start = separators.find(c) != std::string_view::npos;
+    }
+    return out.find_first_of(",;\"\r\n") == std::string::npos ? out : '"' + out + '"';
+}
+
 }  // namespace glasslog::cli

@@ -1,8 +1,9 @@
 #pragma once
 
-// Tables for the terminal.
+// Tables for the terminal, and for a spreadsheet.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace glasslog::cli {
@@ -16,5 +17,9 @@ std::vector<std::string> aligned_lines(const TextRows& rows);
 
 // Returns these lines as one text. An empty cell becomes "-", so that awk finds every column.
 std::string aligned_text(TextRows rows);
+
+// Quotes as in RFC 4180. An apostrophe keeps a spreadsheet from evaluating a cell as a formula. In
+// many languages, such as Portuguese, spreadsheets also begin a cell after a semicolon.
+std::string csv_cell(std::string_view text);
 
 }  // namespace glasslog::cli

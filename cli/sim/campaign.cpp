@@ -1,8 +1,9 @@
 #include "cli/sim/campaign.hpp"
 
+#include "cli/sim/guests/test_plan.hpp"
+#include "cli/sim/measures.hpp"
 #include "cli/sim/tally.hpp"
 #include "cli/sim/workers.hpp"
-#include "sim/run/run.hpp"
 
 #include <fmt/format.h>
 
@@ -29,12 +30,12 @@ constexpr std::uint64_t no_seed = UINT64_MAX;
 
 class Campaign {
 public:
-    Campaign(sim::SeedRange seeds, Output output)
-        : seeds_(seeds), output_(output), next_(seeds.first) {}
+    Campaign(sim::SeedRange seeds, Output output, const Experiment& experiment)
+        : seeds_(seeds), output_(output), experiment_(experiment), next_(seeds.first) {}
 
     void take(const JobResult& result) {
         fmt::print(stderr, "{}", result.errors);
-        queue_json(result.job, result.line.value_or(""));
+        queue_line(result.job, line_of(result));
         if (result.line) return take_report(result.job, *result.line);
         worst_ = std::max(worst_, 1);
         findings_.push_back({result.job, "the simulator process " + result.status});
@@ -50,7 +51,7 @@ public:
                  fmt::format("{} of {} seeds returned no report", all - done_ - aborted_, all)});
         }
         for (const auto& [seed, line] : waiting_)
-            print_json(line);
+            print_line(line);
         std::ranges::stable_sort(findings_, {}, &Finding::seed);
         if (worst_ == 0 && !untested_text().empty()) worst_ = 4;
         if (output_ != Output::json) print_summary();
@@ -72,6 +73,7 @@ private:
         }
         for (const Json& mark : report.value("sometimes", Json::array()))
             marks_[mark["mark"].get<std::string>()] += mark["is_reached"].get<bool>() ? 1U : 0U;
+        measures_.add(report);
         tally_.add_run(Tally::of(report), seed);
         // What one seed has not tested, another may test; finish() checks them all.
         const int code = report["code"].get<int>();
@@ -82,17 +84,28 @@ private:
         print_progress();
     }
 
-    // Prints the lines in the order of the seeds. `line` is empty for a seed without a report.
-    void queue_json(std::uint64_t seed, const std::string& line) {
-        if (output_ != Output::json) return;
+    // Returns "" if the output has no line for this run.
+    std::string line_of(const JobResult& result) const {
+        if (output_ != Output::json && output_ != Output::csv) return {};
+        Json report = result.line ? Json::parse(*result.line) : Json();
+        if (output_ == Output::csv)
+            return csv_row(experiment_.variant, experiment_.measure_count, result.job, report);
+        if (!result.line || experiment_.variant.empty()) return result.line.value_or("");
+        for (const auto& [key, value] : experiment_.variant)
+            report["set"][key] = value;
+        return to_line(report);
+    }
+
+    // Prints the lines in the order of the seeds.
+    void queue_line(std::uint64_t seed, const std::string& line) {
         waiting_[seed] = line;
         while (!waiting_.empty() && waiting_.begin()->first == next_) {
-            print_json(waiting_.extract(waiting_.begin()).mapped());
+            print_line(waiting_.extract(waiting_.begin()).mapped());
             ++next_;
         }
     }
 
-    static void print_json(const std::string& line) {
+    static void print_line(const std::string& line) {
         if (!line.empty()) fmt::print("{}\n", line);
     }
 
@@ -104,39 +117,49 @@ private:
     }
 
     void print_summary() const {
-        fmt::print("{} seeds, {} different hashes, {} events, {} findings\n",
+        std::FILE* const out = output_ == Output::csv ? stderr : stdout;
+        std::string options;
+        for (const auto& [key, value] : experiment_.variant)
+            options += " --set " + quoted_for_shell(fmt::format("{}={}", key, value));
+        if (!options.empty()) fmt::print(out, "{}: ", options.substr(1));
+        fmt::print(out,
+                   "{} seeds, {} different hashes, {} events, {} findings\n",
                    done_,
                    hashes_.size(),
                    events_,
                    findings_.size());
         fmt::print(
+            out,
             "{}",
             tally_.text(output_ == Output::full_text ? sim::Detail::full : sim::Detail::brief));
         for (const auto& [name, count] : effects_)
-            fmt::print("  {}: took effect {} time{}\n", name, count, count == 1 ? "" : "s");
+            fmt::print(out, "  {}: took effect {} time{}\n", name, count, count == 1 ? "" : "s");
         for (const auto& [mark, count] : marks_)
-            fmt::print("  sometimes {}: reached in {} of {} seeds\n", mark, count, done_);
+            fmt::print(out, "  sometimes {}: reached in {} of {} seeds\n", mark, count, done_);
+        fmt::print(out, "{}", measures_.text(experiment_.is_plotted));
         for (std::size_t i = 0; i < std::min(findings_.size(), shown_findings_max); ++i) {
             const auto& [seed, text] = findings_[i];
             if (seed == no_seed) {
-                fmt::print("  {}\n", text);
+                fmt::print(out, "  {}\n", text);
             } else {
-                fmt::print("  seed {}: {}\n", seed, text);
+                fmt::print(out, "  seed {}: {}\n", seed, text);
             }
         }
         if (findings_.size() > shown_findings_max)
-            fmt::print("  … and {} more\n", findings_.size() - shown_findings_max);
+            fmt::print(out, "  … and {} more\n", findings_.size() - shown_findings_max);
         if (!findings_.empty() && findings_.front().seed != no_seed)
-            fmt::print("  repeat one with --seed {}\n", findings_.front().seed);
-        fmt::print("{}", untested_text());
+            fmt::print(out, "  repeat one with --seed {}{}\n", findings_.front().seed, options);
+        fmt::print(out, "{}", untested_text());
     }
 
     std::string untested_text() const {
-        return inconclusive_text(effects_, marks_) + tally_.inconclusive_text();
+        return inconclusive_text(effects_, marks_) + tally_.inconclusive_text() +
+               measures_.inconclusive_text();
     }
 
     sim::SeedRange seeds_;
     Output output_;
+    const Experiment& experiment_;
     std::uint64_t next_;                            // the seed whose line is printed next
     std::map<std::uint64_t, std::string> waiting_;  // later lines, by seed
     std::uint64_t done_ = 0;
@@ -147,6 +170,7 @@ private:
     Counts effects_;  // by the text of the fault, or its kind
     Counts marks_;
     Tally tally_;
+    Measures measures_;
     std::vector<Finding> findings_;
 };
 
@@ -167,18 +191,12 @@ std::string inconclusive_text(const Counts& effects, const Counts& marks) {
     return text;
 }
 
-ExitCode run_campaign(const sim::Scenario& scenario,
+ExitCode run_campaign(const RunSeed& run,
                       sim::SeedRange seeds,
                       int jobs,
-                      Output output) {
-    const RunSeed run = [&](std::uint64_t seed) {
-        return sim::report_json(sim::run_scenario(scenario, seed));
-    };
-    return run_campaign(run, seeds, jobs, output);
-}
-
-ExitCode run_campaign(const RunSeed& run, sim::SeedRange seeds, int jobs, Output output) {
-    Campaign campaign(seeds, output);
+                      Output output,
+                      const Experiment& experiment) {
+    Campaign campaign(seeds, output, experiment);
     const auto ran = run_jobs({.first = seeds.first,
                                .last = seeds.last,
                                .worker_count = jobs,

@@ -26,16 +26,26 @@ enum class Output : std::uint8_t {
     text,
     full_text,  // also lists every property
     json,
+    csv,  // with the summary on standard error
 };
 
-// Runs every seed. Prints a summary, or one JSON line per seed, to standard output; progress goes
-// to standard error if it is a terminal. Returns the worst outcome of all seeds; false_green if a
-// requested fault, a `chaos` line or a named property was tested in no seed.
-ExitCode run_campaign(const sim::Scenario& scenario, sim::SeedRange seeds, int jobs, Output output);
+// What only the campaign of a scenario has.
+struct Experiment {
+    sim::Settings variant = {};  // the values of --set
+    std::size_t measure_count = 0;
+    bool is_plotted = false;
+};
 
 // Runs one seed in a forked process, and returns its report in the format of sim::report_json().
 using RunSeed = std::function<std::string(std::uint64_t seed)>;
 
-ExitCode run_campaign(const RunSeed& run, sim::SeedRange seeds, int jobs, Output output);
+// Runs every seed. Prints a summary, or one line per seed, to standard output; progress goes to
+// standard error if it is a terminal. Returns the worst outcome of all seeds; false_green if a
+// requested fault, a `chaos` line, a measure or a named property was tested in no seed.
+ExitCode run_campaign(const RunSeed& run,
+                      sim::SeedRange seeds,
+                      int jobs,
+                      Output output,
+                      const Experiment& experiment = {});
 
 }  // namespace glasslog::cli

@@ -3,6 +3,7 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/sim/time_plot.hpp"
 #include "sim/direct/raft/bench.hpp"
 
 #include <fmt/format.h>
@@ -33,10 +34,7 @@ struct ElectionFlags {
 };
 
 constexpr std::uint64_t elections_of_one_world = 100;  // keeps the log of a world small
-constexpr std::size_t bar_width = 50;
-
-// Upper bounds of the rows of the plot, in milliseconds.
-constexpr std::array<std::int64_t, 13> edges{
+constexpr std::array row_ends_ms{
     10, 50, 200, 500, 1'000, 1'500, 2'000, 2'500, 3'000, 4'000, 5'000, 10'000, 20'000};
 constexpr std::int32_t epochs_max = 8;  // the last row counts this number and more
 
@@ -63,41 +61,22 @@ Expected<std::vector<Election>, std::string> hold(const ElectionFlags& flags) {
     return elections;
 }
 
-std::int64_t percentile(std::vector<std::int64_t>& sorted, std::size_t part) {
-    return sorted.empty() ? 0 : sorted[std::min(sorted.size() - 1, sorted.size() * part / 100)];
-}
-
-void print_row(const std::string& label, std::size_t count, std::size_t all) {
-    const std::size_t width = all == 0 ? 0 : count * bar_width / all;
-    const double percent =
-        all == 0 ? 0.0 : 100.0 * static_cast<double>(count) / static_cast<double>(all);
-    fmt::print("{:>12} {:>6.1f} % {}\n", label, percent, std::string(width, '#'));
-}
-
-std::string label_of(std::size_t row) {
-    if (row == edges.size()) return fmt::format(">= {} ms", edges.back());
-    return fmt::format("< {} ms", edges[row]);
-}
-
-void print_plot(const std::vector<Election>& elections, std::vector<std::int64_t>& times) {
-    std::vector<std::size_t> by_time(edges.size() + 1);
+void print_plot(const std::vector<Election>& elections) {
+    std::vector<Duration> times;
     std::vector<std::size_t> by_epochs(epochs_max);
     for (const Election& election : elections) {
-        const std::int64_t time = election.time.milliseconds();
-        ++by_time[static_cast<std::size_t>(std::ranges::upper_bound(edges, time) - edges.begin())];
+        times.push_back(election.time);
         ++by_epochs[static_cast<std::size_t>(std::clamp(election.epochs, 1, epochs_max) - 1)];
     }
-    fmt::print("time from one leader to the next: p50 {} ms, p99 {} ms, max {} ms\n",
-               percentile(times, 50),
-               percentile(times, 99),
-               times.empty() ? 0 : times.back());
-    for (std::size_t row = 0; row < by_time.size(); ++row)
-        print_row(label_of(row), by_time[row], elections.size());
-    fmt::print("\nepochs (terms in Raft) per election\n");
+    std::vector<Duration> row_ends;
+    for (const int end : row_ends_ms)
+        row_ends.push_back(Duration::milliseconds(end));
+    std::string plot = time_plot(times, row_ends) + "\nepochs (terms in Raft) per election\n";
     for (std::int32_t epochs = 1; epochs <= epochs_max; ++epochs)
-        print_row(fmt::format("{}{}", epochs, epochs == epochs_max ? " or more" : ""),
-                  by_epochs[static_cast<std::size_t>(epochs - 1)],
-                  elections.size());
+        plot += plot_row(fmt::format("{}{}", epochs, epochs == epochs_max ? " or more" : ""),
+                         by_epochs[static_cast<std::size_t>(epochs - 1)],
+                         elections.size());
+    fmt::print("time from one leader to the next: {}\n{}", percentiles_text(times), plot);
 }
 
 ExitCode run_elections(const ElectionFlags& flags) {
@@ -114,10 +93,6 @@ ExitCode run_elections(const ElectionFlags& flags) {
                 Json{{"time_ns", election.time.nanoseconds()}, {"epochs", election.epochs}}.dump());
         return ExitCode::done;
     }
-    std::vector<std::int64_t> times;
-    for (const Election& election : elections)
-        times.push_back(election.time.milliseconds());
-    std::ranges::sort(times);
     fmt::print(
         "{} elections with {} voters, {} % of the messages lost; each leader {} after its first "
         "commit\n",
@@ -125,7 +100,7 @@ ExitCode run_elections(const ElectionFlags& flags) {
         flags.voters,
         flags.loss_percent,
         flags.is_crash ? "crashes" : "resigns");
-    print_plot(elections, times);
+    print_plot(elections);
     return ExitCode::done;
 }
 

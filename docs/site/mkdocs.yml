@@ -72,6 +72,8 @@ nav:
           - how-to/test-your-application.md
       - Simulate and teach:
           - how-to/search-for-failures.md
+          - how-to/run-a-campaign.md
+          - how-to/compare-settings.md
           - how-to/extend-the-simulator.md
           - how-to/use-the-window.md
           - how-to/debug-a-run.md

@@ -186,6 +186,8 @@ void ScenarioCluster::add_broker_node(const std::string& name,
         outdated_.erase(*world_.find_node(name));
         broker::BrokerRules rules = rules_of(name);
         started_levels_[name] = rules.metadata_version_max;
+        for (const auto& adjust : adjustments_)
+            adjust(rules);
         check_machines(rules, name, broken_rule_);
         ServerTap& tap = new_tap(*world_.find_node(name));
         tap.attach(rules);

@@ -69,6 +69,11 @@ public:
         broken_rule_ = std::move(report);
     }
 
+    // `adjust` is called for each process of a broker or controller that starts later.
+    void before_server_start(std::function<void(broker::BrokerRules&)> adjust) {
+        adjustments_.push_back(std::move(adjust));
+    }
+
     // `watch` makes the observer of each process of a broker or controller that starts later. The
     // present observers are destroyed.
     using WatchServer = std::function<std::unique_ptr<ServerObserver>(NodeId, BrokerProgram&)>;
@@ -332,6 +337,7 @@ private:
     std::function<void(const Step&)> changed_ = [](const Step&) {};
     std::function<void(NodeId, FaultOperation)> new_disk_ = [](NodeId, FaultOperation) {};
     AuditProgram::Done audited_;
+    std::vector<std::function<void(broker::BrokerRules&)>> adjustments_;
     std::function<void(const BrokenRule&)> broken_rule_;
     WatchServer watch_server_;
     std::deque<ServerTap> taps_;  // one for each start of a broker or controller

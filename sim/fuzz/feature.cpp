@@ -368,4 +368,11 @@ Features features_in(const Scenario& scenario,
     return features;
 }
 
+std::vector<std::string> feature_names() {
+    std::vector<std::string> names;
+    for (const FeatureKind& kind : feature_kinds())
+        names.emplace_back(kind.name);
+    return names;
+}
+
 }  // namespace glasslog::sim::fuzz

@@ -85,4 +85,6 @@ Features features_in(const Scenario& scenario,
                      const RunReport& report,
                      std::span<const trace::Event> events);
 
+std::vector<std::string> feature_names();
+
 }  // namespace glasslog::sim::fuzz

@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <span>
+#include <type_traits>
 
 namespace glasslog::sim::lab {
 
@@ -90,6 +91,8 @@ struct Replica {
     // It knows that this many records are committed. A crash sets this back to 0: Kafka saves it
     // only every five seconds, and a run is shorter.
     int high_watermark = unknown;
+
+    int rack = 0;  // from Experiment::racks
 };
 
 struct Replicas {
@@ -123,6 +126,7 @@ struct Vote {
         int id = nobody;
         int log_end = 0;
         int last_epoch = 0;
+        int rack = 0;
     };
 
     struct Voter {
@@ -130,6 +134,7 @@ struct Vote {
         int log_end = 0;
         int last_epoch = 0;
         int high_watermark = 0;  // A restart sets it back to 0.
+        int rack = 0;
     };
 
     Candidate candidate;
@@ -137,6 +142,48 @@ struct Vote {
     int epoch = 0;             // in which the candidate wants to lead
     bool is_pre_vote = false;  // A candidate first asks whether it could win (KIP-996).
     bool raft_answer = false;  // what Raft's rule answers
+};
+
+// A rule with a second parameter, `RuleState& state`, has a clock and a memory. Each voter has its
+// own, and the controller has one for each partition. The controller asks such a rule again with
+// each heartbeat, for as long as it answers `nobody`.
+struct RuleState {
+    // It never runs backwards, but the clocks of two voters cannot be compared.
+    std::int64_t now_ms = 0;
+
+    // The rule may change these numbers. They are 0 at first, and after a restart of the voter.
+    std::array<std::int64_t, 16> memory{};
+
+    friend bool operator==(const RuleState&, const RuleState&) = default;
+};
+
+// Holds a function such as `bool rule(const Vote&)` or `bool rule(const Vote&, RuleState&)`.
+template <typename Answer, typename Question>
+class RuleFunction {
+public:
+    constexpr RuleFunction() = default;
+
+    template <typename Function>
+    constexpr RuleFunction(Function function) {  // NOLINT(google-explicit-constructor)
+        if constexpr (std::is_convertible_v<Function, decltype(with_state_)> &&
+                      !std::is_null_pointer_v<Function>) {
+            with_state_ = function;
+        } else {
+            plain_ = function;
+        }
+    }
+
+    explicit operator bool() const { return plain_ != nullptr || has_state(); }
+
+    bool has_state() const { return with_state_ != nullptr; }
+
+    Answer operator()(const Question& question, RuleState& state) const {
+        return has_state() ? with_state_(question, state) : plain_(question);
+    }
+
+private:
+    Answer (*plain_)(const Question&) = nullptr;
+    Answer (*with_state_)(const Question&, RuleState&) = nullptr;
 };
 
 // --- what a property sees
@@ -171,8 +218,11 @@ protected:
 // Rules and properties must depend only on their arguments, because runs are repeated.
 struct Experiment {
     // Set at most one rule. Without one, Kafka's rule chooses the leader of a partition.
-    int (*choose_leader)(const Election&) = nullptr;  // returns an id, or `nobody` to wait
-    bool (*grant_vote)(const Vote&) = nullptr;
+    RuleFunction<int, Election> choose_leader = {};  // returns an id, or `nobody` to wait
+    RuleFunction<bool, Vote> grant_vote = {};
+
+    // The racks of the nodes 1, 2, 3, …, such as {1, 1, 2}. Without one, a node's rack is its id.
+    int racks[nodes_max] = {};
 
     OwnProperty properties[properties_max] = {};
 

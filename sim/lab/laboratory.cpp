@@ -88,7 +88,7 @@ bool call_search(const Experiment& experiment, Bench& bench) noexcept {
 }  // namespace
 
 std::string flaw_of(const Experiment& experiment) {
-    if (experiment.choose_leader != nullptr && experiment.grant_vote != nullptr)
+    if (experiment.choose_leader && experiment.grant_vote)
         return "my_experiment has both choose_leader and grant_vote; put each into its own file";
     bool has_ended = false;
     for (const OwnProperty& one : experiment.properties) {
@@ -104,7 +104,7 @@ Laboratory::Laboratory(const Experiment& experiment, const Setup& setup, Probe& 
     : experiment_(experiment),
       probe_(probe),
       referee_(experiment, setup, probe),
-      steps_(all_steps(arena_of(experiment), setup)),
+      steps_(all_steps(experiment, setup)),
       start_(arena_of(experiment), setup, referee_) {}
 
 bool Laboratory::search(const Effort& effort) {

@@ -43,6 +43,9 @@ public:
     // Adds all that look() does not show, but on which the result of a later step depends.
     virtual void add_hidden_state(StableHash& hash) const = 0;
 
+    // Adds the times of the nodes, which matter only to a rule with a clock.
+    virtual void add_clocks(StableHash& /*hash*/) const {}
+
     // A broken invariant of a machine.
     virtual const std::optional<Finding>& finding() const = 0;
 

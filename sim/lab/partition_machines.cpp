@@ -97,6 +97,8 @@ std::string_view PartitionMachines::obstacle_to(const Step& step) const {
             return broker(id).is_up ? "that broker is running" : "";
         case Action::reconnect:
             return is_cut(id) ? "" : "that broker is not cut off";
+        case Action::wait:
+            return "";
         default:
             return "a partition has no such step";
     }
@@ -158,6 +160,12 @@ void PartitionMachines::take(const Step& step) {
             set_cut(id, false);
             apply(step.action == Action::restart ? Verb::start : Verb::learn, id);
             apply(Verb::beat, id);
+            return spread_metadata();
+        case Action::wait:
+            if (leader() != nobody) return;
+            for (int other = 1; other <= count(); ++other) {
+                if (is_alive(other)) apply(Verb::beat, other);
+            }
             return spread_metadata();
         default:
             UNREACHABLE("a partition has no step '{}'", kind_of(step.action).name);

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <utility>
 
 namespace glasslog::sim::lab {
@@ -26,6 +27,13 @@ public:
     void take(const Step& step) override;
     void look(Cluster& cluster) const override;
     void add_hidden_state(StableHash& hash) const override;
+
+    void add_clocks(StableHash& hash) const override {
+        for (const kraft::Node& one : world_.nodes()) {
+            const Instant timer = one.is_up() ? one.wake_at : one.clock;
+            add_numbers(hash, {one.clock.nanoseconds(), timer.nanoseconds()});
+        }
+    }
 
     const std::optional<Finding>& finding() const override { return world_.finding(); }
 
@@ -78,7 +86,7 @@ private:
     void write(int id);
     void copy(int id, int leader);
     void campaign(int id, NodeSet voters);
-    void contest();
+    void contest(NodeSet members);
 
     kraft::World world_;
     std::vector<std::pair<LeaderEpoch, Offset>> written_;  // the places of r1, r2, …
@@ -120,6 +128,8 @@ std::string_view QuorumMachines::obstacle_to(const Step& step) const {
             return is_up(id) && std::ranges::all_of(peers, is_running) ? "" : stopped;
         case Action::contest:
             return std::ranges::all_of(world_.nodes(), &kraft::Node::is_up) ? "" : stopped;
+        case Action::outage:
+            return std::ranges::all_of(peers, is_running) ? "" : stopped;
         case Action::reboot:
             return "";
         default:
@@ -154,7 +164,10 @@ void QuorumMachines::take(const Step& step) {
             campaign(id, step.peers);
             break;
         case Action::contest:
-            contest();
+            contest(others(1) | only_node(1));
+            break;
+        case Action::outage:
+            contest(step.peers);
             break;
         case Action::reboot:
             apply(Verb::crash, id);
@@ -253,10 +266,19 @@ void QuorumMachines::campaign(int id, NodeSet voters) {
     }
 }
 
-void QuorumMachines::contest() {
-    for (int id = 1; id <= count(); ++id) {
-        campaign(id, others(id));
-        if (leads(id)) return;
+// Goes on until the patience is over on the clock of every member, so that their leases can expire.
+void QuorumMachines::contest(NodeSet members) {
+    std::map<int, Instant> deadlines;
+    for (const int id : ids_in(members))
+        deadlines[id] = node(id).clock + Duration::milliseconds(patience_ms);
+    const auto has_time = [this](const auto& one) {
+        return is_up(one.first) && node(one.first).clock < one.second;
+    };
+    while (std::ranges::any_of(deadlines, has_time)) {
+        for (const int id : ids_in(members)) {
+            campaign(id, members & others(id));
+            if (leads(id)) return;
+        }
     }
 }
 

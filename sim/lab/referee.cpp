@@ -1,6 +1,6 @@
 #include "sim/lab/referee.hpp"
 
-#include "core/metadata/image/node_sets.hpp"
+#include "sim/lab/questions.hpp"
 #include "sim/lab/words.hpp"
 
 #include <fmt/format.h>
@@ -15,18 +15,7 @@ namespace {
 constexpr Property leader_is_live_replica{.name = "leader-is-live-replica",
                                           .violated = "the rule has chosen no live replica"};
 
-// The controller treats a winner from outside the ISR and ELR like that of an unclean election.
-metadata::ElectedFrom origin_of(const metadata::Ballot& ballot, NodeId winner) {
-    if (metadata::contains(ballot.isr, winner)) return metadata::ElectedFrom::isr;
-    if (metadata::contains(ballot.eligible, winner)) return metadata::ElectedFrom::eligible;
-    return metadata::ElectedFrom::any_replica;
-}
-
 }  // namespace
-
-Arena arena_of(const Experiment& experiment) {
-    return experiment.grant_vote == nullptr ? Arena::partition : Arena::quorum;
-}
 
 Referee::Referee(const Experiment& experiment, Setup setup, Probe& probe)
     : experiment_(experiment), setup_(std::move(setup)), probe_(probe) {
@@ -56,41 +45,43 @@ bool Referee::is_watched(const Property& property) const {
 // ------------------------------------------------------------------------------------------ calls
 
 // An exception of the user's code ends the process here, before it can unwind a machine.
-int Referee::ask(Probe::Call call) noexcept {
+int Referee::ask(Probe::Call call, RuleState* state) noexcept {
     const Probe::Call outer = std::exchange(probe_.call, call);
     ++probe_.call_count;
     int answer = 0;
-    if (call == Probe::Call::choose_leader) answer = experiment_.choose_leader(probe_.election);
-    if (call == Probe::Call::grant_vote) answer = experiment_.grant_vote(probe_.vote) ? 1 : 0;
+    if (call == Probe::Call::choose_leader)
+        answer = experiment_.choose_leader(probe_.election, *state);
+    if (call == Probe::Call::grant_vote)
+        answer = experiment_.grant_vote(probe_.vote, *state) ? 1 : 0;
     if (call == Probe::Call::property)
         answer = checked_->holds(probe_.before, probe_.after) ? 1 : 0;
     probe_.call = outer;
     return answer;
 }
 
-// The search skips states that it has seen, which is right only if the rule has no memory and draws
-// no random numbers. Asking twice reveals most rules that do.
-int Referee::ask_rule(Probe::Call call, int usual) {
-    const int answer = ask(call);
-    is_consistent_ &= ask(call) == answer;
+// The search skips states that it has seen, which is right only if the rule has no other memory
+// than `state`, and draws no random numbers. Asking twice reveals most rules that do.
+int Referee::ask_rule(Probe::Call call, RuleState& state, int usual) {
+    RuleState copy = state;
+    const std::int64_t now_ms = state.now_ms;
+    const int answer = ask(call, &state);
+    is_consistent_ &= ask(call, &copy) == answer && copy == state;
+    state.now_ms = now_ms;
     ++probe_.coverage.questions;
     if (answer != usual) ++probe_.coverage.deviations;
     if (answer != usual && answer == nobody) ++probe_.coverage.waits;
     return answer;
 }
 
+std::optional<RuleState> Referee::shown(const RuleState& state) const {
+    return has_state(experiment_) ? std::optional(state) : std::nullopt;
+}
+
 // No log changes between the beginning of a step and its election.
-Election Referee::election_of(const metadata::Ballot& ballot, NodeId kafka_choice) const {
+Election Referee::question_of(const metadata::Ballot& ballot, NodeId kafka_choice) const {
     Election election;
-    for (Replica replica : probe_.before.replicas) {
-        const NodeId id(replica.id);
-        if (!metadata::contains(ballot.acceptable, id)) replica = {.id = replica.id};
-        replica.is_alive = metadata::contains(ballot.acceptable, id);
-        replica.is_leading = false;
-        replica.is_in_sync = metadata::contains(ballot.isr, id);
-        replica.is_eligible = metadata::contains(ballot.eligible, id);
-        election.replicas.push_back(replica);
-    }
+    for (const Replica& replica : probe_.before.replicas)
+        election.replicas.push_back(replica_in(ballot, NodeId(replica.id), replica));
     // Losing the leader has taken an epoch of its own.
     election.epoch = probe_.before.epoch + (ballot.leader == no_node ? 2 : 1);
     election.last_leader = probe_.before.last_leader;
@@ -99,51 +90,51 @@ Election Referee::election_of(const metadata::Ballot& ballot, NodeId kafka_choic
     return election;
 }
 
-metadata::Election Referee::choose(const metadata::Ballot& ballot, const metadata::Election& own) {
+metadata::Election Referee::choose(const Occasion& /*occasion*/,
+                                   const metadata::Ballot& ballot,
+                                   const metadata::Election& own) {
     const bool keeps_leader = ballot.leader != no_node && own.leader == ballot.leader;
-    if (!is_in_step_ || keeps_leader) return own;
+    if (states_ == nullptr || keeps_leader) return own;
     if (invalid_choice()) return {};
     ++probe_.coverage.elections;
-    probe_.election = election_of(ballot, own.leader);
-    const int winner = experiment_.choose_leader == nullptr
-                           ? own.leader.value()
-                           : ask_rule(Probe::Call::choose_leader, own.leader.value());
-    rulings_.choice = Rulings::Choice{probe_.election, winner};
-    if (winner == own.leader.value()) return own;
-    if (!metadata::contains(ballot.acceptable, NodeId(winner))) return {};
-    return {NodeId(winner), origin_of(ballot, NodeId(winner))};
+    probe_.election = question_of(ballot, own.leader);
+    const std::optional<RuleState> given = shown(states_->front());
+    const int usual = own.leader.value();
+    const int winner = experiment_.choose_leader
+                           ? ask_rule(Probe::Call::choose_leader, states_->front(), usual)
+                           : usual;
+    rulings_.choice = Rulings::Choice{probe_.election, winner, given};
+    return election_of(ballot, own, NodeId(winner));
 }
 
 bool Referee::grants(const raft::VoteRequest& request,
                      const raft::State& voter,
-                     bool is_up_to_date) {
-    if (!is_in_step_) return is_up_to_date;
-    const auto number = [](Offset offset) { return std::max(static_cast<int>(offset.value()), 0); };
-    const Vote vote{.candidate = {request.candidate.id.value(),
-                                  number(request.end),
-                                  request.last_epoch.value()},
-                    .voter = {voter.self.id.value(),
-                              number(voter.log_end),
-                              voter.last_epoch().value(),
-                              number(voter.high_watermark)},
-                    .epoch = request.epoch.value() + (request.is_pre_vote ? 1 : 0),
-                    .is_pre_vote = request.is_pre_vote,
-                    .raft_answer = is_up_to_date};
+                     bool is_up_to_date,
+                     Instant now) {
+    if (states_ == nullptr) return is_up_to_date;
+    Vote vote = vote_of(request, voter, is_up_to_date);
+    vote.candidate.id = request.candidate.id.value();
+    vote.candidate.rack = rack_of(experiment_, vote.candidate.id);
+    vote.voter.id = voter.self.id.value();
+    vote.voter.rack = rack_of(experiment_, vote.voter.id);
+    RuleState& state = states_->at(static_cast<std::size_t>(vote.voter.id));
+    state.now_ms = (now - Instant()).milliseconds();
+    const std::optional<RuleState> given = shown(state);
     ++probe_.coverage.elections;
     probe_.vote = vote;
-    const bool is_granted = ask_rule(Probe::Call::grant_vote, is_up_to_date ? 1 : 0) != 0;
+    const bool is_granted = ask_rule(Probe::Call::grant_vote, state, is_up_to_date ? 1 : 0) != 0;
     std::erase_if(rulings_.answers, [&](const Rulings::Answer& earlier) {
         return earlier.vote.candidate.id == vote.candidate.id &&
                earlier.vote.voter.id == vote.voter.id;
     });
-    rulings_.answers.push_back({vote, is_granted});
+    rulings_.answers.push_back({vote, is_granted, given});
     return is_granted;
 }
 
 // ------------------------------------------------------------------------------------- properties
 
-void Referee::begin_step(const Cluster& before, std::span<const Step> steps) {
-    is_in_step_ = true;
+void Referee::begin_step(const Cluster& before, std::span<const Step> steps, RuleStates& states) {
+    states_ = &states;
     rulings_ = {};
     probe_.before = before;
     probe_.steps = {};
@@ -152,7 +143,7 @@ void Referee::begin_step(const Cluster& before, std::span<const Step> steps) {
 }
 
 std::optional<Finding> Referee::end_step(const Cluster& after) {
-    is_in_step_ = false;
+    states_ = nullptr;
     probe_.after = after;
     const auto found = [&](const Property& property, std::string text) {
         return Finding{&property, std::move(text), static_cast<std::uint64_t>(probe_.steps.size())};
@@ -172,17 +163,9 @@ std::optional<Finding> Referee::end_step(const Cluster& after) {
 }
 
 std::optional<std::string> Referee::invalid_choice() const {
-    if (!rulings_.choice || rulings_.choice->leader == nobody) return std::nullopt;
-    const auto& [election, id] = *rulings_.choice;
-    if (id < 1 || id > election.replicas.size()) {
-        return fmt::format(
-            "the rule returns {}, but no replica has that id; return an id from 1 to {}, or "
-            "`nobody`",
-            id,
-            election.replicas.size());
-    }
-    if (election.replica(id).is_alive) return std::nullopt;
-    return fmt::format("the rule chooses {}, which is not alive", name_of(probe_.arena, id));
+    if (!rulings_.choice) return std::nullopt;
+    const int id = rulings_.choice->leader;
+    return flaw_of_choice(rulings_.choice->election, id, name_of(probe_.arena, id));
 }
 
 std::optional<std::string> Referee::lost_record() const {
@@ -197,16 +180,29 @@ std::optional<std::string> Referee::lost_record() const {
     return std::nullopt;
 }
 
-// The controller has asked the rule when the last broker came back, and will not ask it again.
+// A rule without a clock was asked when the last broker came back, and would not change its answer.
 std::optional<std::string> Referee::missing_leader() const {
+    if (!is_watched(liveness())) return std::nullopt;
     const Cluster& cluster = probe_.after;
-    if (cluster.leader != nobody || !is_watched(liveness())) return std::nullopt;
-    if (probe_.arena == Arena::quorum) {
-        if (probe_.steps[probe_.steps.size() - 1].action != Action::contest) return std::nullopt;
+    const Step& step = probe_.steps[probe_.steps.size() - 1];
+    const bool has_leader = cluster.leader != nobody;
+    if (step.action == Action::contest && !has_leader)
         return "all nodes run and reach each other, but none of them can win an election";
-    }
-    if (!std::ranges::all_of(cluster.replicas, &Replica::is_alive)) return std::nullopt;
-    return "all brokers are alive, but the partition stays without a leader";
+    if (step.action == Action::outage &&
+        (!has_leader || (step.peers & only_node(cluster.leader)) == 0))
+        return "a majority of the voters reach each other, but none of them can win an election";
+    if (probe_.arena == Arena::quorum || has_leader) return std::nullopt;
+    if (has_state(experiment_) && step.action != Action::wait) return std::nullopt;
+    const auto alive_count = std::ranges::count_if(cluster.replicas, &Replica::is_alive);
+    if (alive_count == cluster.replicas.size())
+        return "all brokers are alive, but the partition stays without a leader";
+    const auto complete = std::ranges::find_if(cluster.replicas, [](const Replica& one) {
+        return one.is_alive && (one.is_in_sync || one.is_eligible);
+    });
+    if (2 * alive_count <= cluster.replicas.size() || complete == cluster.replicas.end())
+        return std::nullopt;
+    return fmt::format("a majority is alive, and {} has all committed records, but nobody leads",
+                       name_of(probe_.arena, complete->id));
 }
 
 }  // namespace glasslog::sim::lab

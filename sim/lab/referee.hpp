@@ -21,11 +21,13 @@ struct Rulings {
     struct Choice {
         Election election;
         int leader = nobody;
+        std::optional<RuleState> state = {};  // before the call, if the rule has one
     };
 
     struct Answer {
         Vote vote;
         bool is_granted = false;
+        std::optional<RuleState> state = {};
     };
 
     std::optional<Choice> choice;
@@ -34,7 +36,8 @@ struct Rulings {
     bool empty() const { return !choice && answers.empty(); }
 };
 
-Arena arena_of(const Experiment& experiment);
+// By the id of a voter. The controller of a partition has the first.
+using RuleStates = std::array<RuleState, nodes_max + 1>;
 
 class Referee final : public metadata::LeaderChooser, public raft::VoteJudge {
 public:
@@ -46,27 +49,33 @@ public:
     bool is_watched(const Property& property) const;
 
     // `steps` ends with the one that begins. Between steps, the machines' own rules apply.
-    void begin_step(const Cluster& before, std::span<const Step> steps);
+    // `states` must exist until end_step().
+    void begin_step(const Cluster& before, std::span<const Step> steps, RuleStates& states);
 
     // Returns the first violation of a watched property.
     std::optional<Finding> end_step(const Cluster& after);
+
+    const Experiment& experiment() const { return experiment_; }
 
     const Rulings& rulings() const { return rulings_; }
 
     // False once the rule has given two answers to one question.
     bool is_consistent() const { return is_consistent_; }
 
-    metadata::Election choose(const metadata::Ballot& ballot,
+    metadata::Election choose(const Occasion& occasion,
+                              const metadata::Ballot& ballot,
                               const metadata::Election& own) override;
     bool grants(const raft::VoteRequest& request,
                 const raft::State& voter,
-                bool is_up_to_date) override;
+                bool is_up_to_date,
+                Instant now) override;
 
 private:
     const Property& liveness() const;
-    Election election_of(const metadata::Ballot& ballot, NodeId kafka_choice) const;
-    int ask(Probe::Call call) noexcept;
-    int ask_rule(Probe::Call call, int usual);
+    Election question_of(const metadata::Ballot& ballot, NodeId kafka_choice) const;
+    int ask(Probe::Call call, RuleState* state = nullptr) noexcept;
+    int ask_rule(Probe::Call call, RuleState& state, int usual);
+    std::optional<RuleState> shown(const RuleState& state) const;
     std::optional<std::string> invalid_choice() const;
     std::optional<std::string> lost_record() const;
     std::optional<std::string> missing_leader() const;
@@ -77,7 +86,7 @@ private:
     std::deque<Property> own_;  // one for each of experiment_.properties
     const OwnProperty* checked_ = nullptr;
     Rulings rulings_;
-    bool is_in_step_ = false;
+    RuleStates* states_ = nullptr;  // null between steps
     bool is_consistent_ = true;
 };
 

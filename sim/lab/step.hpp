@@ -28,10 +28,16 @@ enum class Action : std::uint8_t {
     campaign,
     contest,
     reboot,
+    outage,
+    wait,
 };
 
-// The nodes that a step names. With `majority`, the node and its peers are just enough to win.
-enum class Parties : std::uint8_t { all, node, pair, majority };
+// The nodes that a step names. With `majority`, the node and its peers are just enough to win. With
+// `survivors`, so are the peers alone.
+enum class Parties : std::uint8_t { all, node, pair, majority, survivors };
+
+// A rule has this long to elect a leader.
+inline constexpr std::int64_t patience_ms = 60'000;
 
 struct ActionKind {
     Action action;
@@ -73,6 +79,11 @@ inline constexpr ActionKind action_kinds[]{
      .sentence = "All nodes time out, reach each other, and stand in turn until one wins."},
     {.action = Action::reboot, .name = "reboot", .is_in_quorum = true, .is_optional = true,
      .sentence = "{0} crashes, and starts again."},
+    {.action = Action::outage, .name = "outage", .parties = Parties::survivors,
+     .is_in_quorum = true,
+     .sentence = "Only {1} reach each other. They time out, and stand in turn until one wins."},
+    {.action = Action::wait, .name = "wait", .parties = Parties::all, .is_in_partition = true,
+     .sentence = "A minute passes."},
 };
 // clang-format on
 
@@ -108,7 +119,12 @@ struct Setup {
     std::vector<std::string> watched = {};  // names of properties; empty: all
 };
 
+Arena arena_of(const Experiment& experiment);
+
+// True if the rule has a clock and a memory.
+bool has_state(const Experiment& experiment);
+
 // Every step that can happen in some state, in the order of action_kinds.
-std::vector<Step> all_steps(Arena arena, const Setup& setup);
+std::vector<Step> all_steps(const Experiment& experiment, const Setup& setup);
 
 }  // namespace glasslog::sim::lab

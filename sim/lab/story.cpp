@@ -33,7 +33,7 @@ std::string registration_sentence(const Rulings::Choice& choice, const Step& ste
 }
 
 std::string choice_sentence(const Rulings::Choice& choice, bool has_rule) {
-    const auto& [election, id] = choice;
+    const auto& [election, id, state] = choice;
     const bool is_replica = id >= 1 && id <= election.replicas.size();
     if (!is_replica && id != nobody) return fmt::format("The rule returns {}.", id);
     const std::string rule = has_rule ? "The rule" : "Kafka's rule";
@@ -55,10 +55,18 @@ std::string answer_sentence(const Rulings::Answer& answer) {
                        answer.is_granted == answer.vote.raft_answer ? "" : difference);
 }
 
+std::string clock_line(const RuleState& state) {
+    std::span<const std::int64_t> used = state.memory;
+    while (used.size() > 1 && used.back() == 0)
+        used = used.first(used.size() - 1);
+    return fmt::format("now_ms {}, memory {}", state.now_ms, fmt::join(used, " "));
+}
+
 std::vector<std::string> election_lines(const Rulings& rulings, const Step& step, bool has_rule) {
     std::vector<std::string> lines;
     if (rulings.choice) {
         lines = table_of(rulings.choice->election);
+        if (rulings.choice->state) lines.push_back(clock_line(*rulings.choice->state));
         if (std::string note = registration_sentence(*rulings.choice, step); !note.empty())
             lines.push_back(std::move(note));
         lines.push_back(choice_sentence(*rulings.choice, has_rule));
@@ -66,6 +74,7 @@ std::vector<std::string> election_lines(const Rulings& rulings, const Step& step
     for (const Rulings::Answer& answer : rulings.answers) {
         for (const std::string& line : table_of(answer.vote))
             lines.push_back(line);
+        if (answer.state) lines.push_back(clock_line(*answer.state));
         lines.push_back(answer_sentence(answer));
     }
     return lines;
@@ -218,7 +227,7 @@ Expected<Story, IoError> Laboratory::tell(std::span<const Step> steps,
                                           trace::Sink* sink,
                                           const trace::TraceHeader& header) {
     const Arena arena = probe_.arena;
-    const bool has_rule = experiment_.choose_leader != nullptr;
+    const bool has_rule = static_cast<bool>(experiment_.choose_leader);
     Trial trial = start_;
     Story story;
     story.opening = {fmt::format("At first {} leads, and all logs are equal.", name_of(arena, 1)),

@@ -44,6 +44,7 @@ private:
     std::unique_ptr<Machines> machines_;
     std::vector<Step> steps_;
     Cluster cluster_;
+    RuleStates states_;
     std::optional<Finding> finding_;
 };
 

@@ -39,6 +39,14 @@ struct Eventually {
     TextPlace place;
 };
 
+// The time from the first moment at which `from` holds to the first one after it at which `to`
+// holds.
+struct Measure {
+    std::string name;
+    Condition from;
+    Condition to;
+};
+
 // Inverts a check: the scenario passes only if this check fails.
 struct ExpectViolation {
     std::string name;

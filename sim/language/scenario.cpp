@@ -142,8 +142,10 @@ std::string print_cluster(const Scenario& s) {
 
 std::string print_trigger(const Block& block) {
     return std::visit(
-        overloaded{[](const At& at) { return "at " + duration_text(at.time); },
-                   [](const After& after) { return "after " + duration_text(after.time); },
+        overloaded{[](const At& at) { return "at " + print_range({at.time, at.time + at.spread}); },
+                   [](const After& after) {
+                       return "after " + print_range({after.time, after.time + after.spread});
+                   },
                    [](const When& when) {
                        std::string out = fmt::format("when {} within {}",
                                                      print(when.condition),
@@ -203,7 +205,8 @@ std::string print_settings(const Settings& settings) {
 std::string print(const Use& use) {
     std::string text = "use " + use.name;
     for (const std::string& word : use.words)
-        text += " " + word;
+        text +=
+            word.empty() || std::ranges::any_of(word, ends_word) ? " \"" + word + '"' : " " + word;
     return text;
 }
 

@@ -24,14 +24,16 @@
 
 namespace glasslog::sim {
 
-// The block runs at this time of the simulated world.
+// The block runs at this time of the simulated world. The seed adds a delay of up to `spread`.
 struct At {
     Duration time;
+    Duration spread = {};
 };
 
 // The block runs this long after the previous block.
 struct After {
     Duration time;
+    Duration spread = {};
 };
 
 // As soon as the condition holds. If it does not hold within the given time, the scenario fails
@@ -160,6 +162,7 @@ struct Scenario {
     std::vector<Waiver> waivers;
     std::vector<Sometimes> sometimes;
     std::vector<Eventually> eventually;
+    std::vector<Measure> measures;
     std::vector<Expect> expects;
     Duration end = Duration::seconds(10);
 };

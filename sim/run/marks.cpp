@@ -11,6 +11,7 @@ namespace glasslog::sim {
 
 bool has_marks(const Scenario& scenario) {
     return !scenario.sometimes.empty() || !scenario.eventually.empty() ||
+           !scenario.measures.empty() ||
            std::ranges::any_of(scenario.always,
                                [](const Always& always) { return !always.unless.empty(); });
 }
@@ -27,6 +28,10 @@ Marks::Marks(Context context)
         watch(mark.event);
         marks_.push_back({print(mark), false});
     }
+    for (const Measure& measure : context_.scenario.measures)
+        measurements_.push_back({measure.name});
+    // A `let` or a `pause` changes no value of the cluster, but a measure can begin with it.
+    if (!measurements_.empty()) context_.steps.on_block([this] { poke(); });
     World& world = context_.cluster.world();
     for (std::size_t at = 0; at < is_open_.size(); ++at) {
         const Eventually& goal = context_.scenario.eventually[at];
@@ -71,6 +76,22 @@ void Marks::evaluate() {
     }
     for (std::size_t at = 0; at < is_open_.size(); ++at)
         is_open_[at] = is_open_[at] && !is_reached(context_.scenario.eventually[at]);
+    measure();
+}
+
+// After the end, the simulator heals the faults, so a later time would say nothing of the cluster.
+void Marks::measure() {
+    const Instant now = context_.cluster.world().now();
+    if (now >= Instant() + context_.scenario.end) return;
+    const auto holds = [this](const Condition& condition) {
+        return context_.conditions.holds(condition, context_.steps.bound());
+    };
+    for (std::size_t at = 0; at < measurements_.size(); ++at) {
+        Measurement& one = measurements_[at];
+        const Measure& line = context_.scenario.measures[at];
+        if (!one.began && holds(line.from)) one.began = now;
+        if (one.began && !one.time && holds(line.to)) one.time = now - *one.began;
+    }
 }
 
 // Such a leader is recovering until it has reported to the controller (KIP-704).

@@ -1,7 +1,7 @@
 #pragma once
 
-// Marks: watches a run for what its `sometimes` and `eventually` lines wait for, and for the events
-// after `unless`.
+// Marks: watches a run for what its `sometimes`, `eventually` and `measure` lines wait for, and for
+// the events after `unless`.
 
 #include "sim/checkers/replica_checks.hpp"
 #include "sim/language/event_words.hpp"
@@ -40,8 +40,12 @@ public:
     // One for each `sometimes` line.
     const std::vector<Mark>& marks() const { return marks_; }
 
+    // One for each `measure` line.
+    const std::vector<Measurement>& measurements() const { return measurements_; }
+
 private:
     void evaluate();
+    void measure();
     void note(std::string_view event, NodeId node);
     bool has_unclean_leader();
     bool is_reached(const Eventually& goal);
@@ -51,6 +55,7 @@ private:
     std::vector<const EventWord*> watched_;
     bool awaits_unclean_election_ = false;
     std::vector<Mark> marks_;
+    std::vector<Measurement> measurements_;
     std::vector<bool> is_open_;  // for each `eventually` line
     bool is_poke_planned_ = false;
 };

@@ -49,6 +49,12 @@ std::string report_text(const RunReport& report, Detail detail) {
     out += properties_text(report.properties, detail) + chaos_text(report.chaos);
     for (const Mark& mark : report.marks)
         out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
+    for (const Measurement& one : report.measurements) {
+        std::string text = "its first condition never held";
+        if (one.began) text = fmt::format("it began at {}, and did not end", *one.began);
+        if (one.time) text = fmt::format("{}, from {}", *one.time, *one.began);
+        out += fmt::format("  measure {}: {}\n", one.name, text);
+    }
     const bool lists_random_faults =
         detail == Detail::full ||
         std::ranges::count(report.are_random, true) <= brief_random_faults_max;
@@ -84,6 +90,13 @@ std::string report_json(const RunReport& report) {
     const auto mark_json = [](const auto& mark) {
         return JsonObject().text("mark", mark.text).value("is_reached", mark.is_reached).done();
     };
+    const auto measurement_json = [](const Measurement& one) {
+        JsonObject json;
+        json.text("name", one.name);
+        if (one.began) json.value("began_ns", (*one.began - Instant()).nanoseconds());
+        if (one.time) json.value("time_ns", one.time->nanoseconds());
+        return json.done();
+    };
     std::vector<std::string> faults;
     for (std::size_t i = 0; i < report.faults.size(); ++i) {
         JsonObject fault;
@@ -106,6 +119,7 @@ std::string report_json(const RunReport& report) {
         .json("chaos", chaos_json(report.chaos))
         .value("runs_without_promises", report.have_promises_ended ? 1 : 0)
         .json("sometimes", json_array(report.marks, mark_json))
+        .json("measures", json_array(report.measurements, measurement_json))
         .json("faults", json_array(faults))
         .value("simulated_ns", report.simulated.nanoseconds())
         .value("events", report.event_count)

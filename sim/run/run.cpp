@@ -457,6 +457,11 @@ void Run::Parts::end_of_run(RunReport& report) {
     report.properties = expectations.results();
     report.chaos = steps.chaos_counts();
     if (marks) report.marks = marks->marks();
+    if (marks) report.measurements = marks->measurements();
+    for (const Testbed& testbed : testbeds) {
+        for (const auto& [text, is_reached] : testbed.marks())
+            report.marks.push_back({text, is_reached});
+    }
     report.faults = world.faults();
     const std::vector<std::string> names = world.node_names();
     for (const FaultReport& fault : report.faults) {

@@ -40,6 +40,13 @@ struct Mark {
     bool is_reached = false;
 };
 
+// A `measure` line.
+struct Measurement {
+    std::string name;
+    std::optional<Instant> began = {};
+    std::optional<Duration> time = {};  // empty unless it has ended before `end at`
+};
+
 // What one guest has asked of the brokers.
 struct GuestSummary {
     std::string name;
@@ -69,6 +76,7 @@ struct RunReport {
     std::vector<PropertyResult> properties;
     ChaosCounts chaos;
     std::vector<Mark> marks;
+    std::vector<Measurement> measurements;
     std::vector<FaultReport> faults;
     std::vector<std::string> fault_texts;  // each of `faults` in the scenario language
     std::vector<bool> are_random;          // for each of `faults`: a chaos line injected it

@@ -94,10 +94,15 @@ void StepRunner::arm(std::size_t block) {
     if (block == scenario_.blocks.size()) return;
     World& world = cluster_.world();
     const auto& trigger = scenario_.blocks[block].trigger;
+    const auto drawn = [&](const auto& timed) {
+        if (timed.spread == Duration()) return timed.time;
+        const Latency range{timed.time, timed.time + timed.spread};
+        return range.sample(world.draw(no_node, "block", ""));
+    };
     if (const auto* at = std::get_if<At>(&trigger)) {
-        world.at(std::max(Instant() + at->time, world.now()), [this, block] { fire(block); });
+        world.at(std::max(Instant() + drawn(*at), world.now()), [this, block] { fire(block); });
     } else if (const auto* after = std::get_if<After>(&trigger)) {
-        world.at(world.now() + after->time, [this, block] { fire(block); });
+        world.at(world.now() + drawn(*after), [this, block] { fire(block); });
     } else {
         is_waiting_ = true;
         world.at(world.now() + std::get<When>(trigger).within, [this, block] { give_up(block); });
@@ -113,6 +118,7 @@ void StepRunner::fire(std::size_t block) {
             perform(step);
         }
     }
+    if (on_block_) on_block_();
     arm(block + 1);
 }
 

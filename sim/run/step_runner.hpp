@@ -56,6 +56,9 @@ public:
 
     void on_say(Narrator::Listener listener) { narrator_.on_line(std::move(listener)); }
 
+    // The listener is called when the steps of a block have run.
+    void on_block(UniqueFunction<void()> listener) { on_block_ = std::move(listener); }
+
     void on_random_fault(UniqueFunction<void(const TimedFault&)> listener) {
         on_random_fault_ = std::move(listener);
     }
@@ -130,6 +133,7 @@ private:
     std::map<std::string, std::vector<Injected>> labels_;
     std::set<FaultId> by_chance_;
     UniqueFunction<void(const TimedFault&)> on_random_fault_;
+    UniqueFunction<void()> on_block_;
     UniqueFunction<bool(NodeId, FaultHarm)> is_too_much_;
     ChaosPlay chaos_;
     Narrator narrator_;

@@ -62,6 +62,10 @@ NodeId Testbed::add_client(const std::string& name, ClientFactory factory) {
     return node;
 }
 
+void Testbed::before_server_start(std::function<void(broker::BrokerRules&)> adjust) {
+    context_.cluster.before_server_start(std::move(adjust));
+}
+
 void Testbed::attach() {
     const Extensions& all = context_.scenario.extensions;
     const auto extension = std::ranges::find(all, use_.name, &Extension::name);

@@ -9,7 +9,12 @@
 #include "sim/language/scenario.hpp"
 #include "sim/world/world.hpp"
 
+#include <map>
 #include <memory>
+
+namespace glasslog::broker {
+struct BrokerRules;
+}
 
 namespace glasslog::sim {
 
@@ -82,6 +87,9 @@ public:
     // Fails the run, in the name of the extension. Only the first call counts.
     void violate(const std::string& text, const Affected& affected = {});
 
+    // Declares a mark, like a `sometimes` line. Set the result when the run has reached it.
+    bool& add_mark(const std::string& text) { return marks_[text]; }
+
     // Fails the run because the `use` line is invalid. expected: "a node and a time".
     void reject(const std::string& expected);
 
@@ -94,7 +102,12 @@ public:
     // Returns no_node, and rejects the line, if a node has this name.
     NodeId add_client(const std::string& name, ClientFactory factory);
 
+    // Lets `adjust` change the rules of each process of a broker or controller.
+    void before_server_start(std::function<void(broker::BrokerRules&)> adjust);
+
     // --- for the Run
+
+    const std::map<std::string, bool>& marks() const { return marks_; }
 
     void attach();
     void end();
@@ -104,6 +117,7 @@ private:
 
     Context context_;
     Use use_;
+    std::map<std::string, bool> marks_;
     std::vector<std::shared_ptr<void>> kept_;
     std::vector<std::function<void()>> stops_;
 };

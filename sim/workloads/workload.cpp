@@ -24,6 +24,7 @@ BrokerProgram::BrokerProgram(std::vector<runtime::Runtime> reactors,
                              const broker::BrokerRules& rules,
                              Ended ended)
     : group_options_(config.groups),
+      has_election_rule_(rules.controller.chooser != nullptr),
       broker_(std::move(reactors), std::move(config), rules),
       ended_(std::move(ended)) {}
 

@@ -56,12 +56,16 @@ public:
     // The settings with which the broker has started.
     const coordinator::Options& group_options() const { return group_options_; }
 
+    // True if a user's rule elects the leaders of partitions, in place of the controller's own.
+    bool has_election_rule() const { return has_election_rule_; }
+
     broker::Reactor& reactor(std::size_t index) { return broker_.reactor(index); }
 
     void stop(UniqueFunction<void()> done) override { broker_.stop(std::move(done)); }
 
 private:
     coordinator::Options group_options_;
+    bool has_election_rule_;
     broker::Broker broker_;
     Ended ended_;
     bool is_ready_ = false;

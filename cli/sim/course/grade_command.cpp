@@ -1,5 +1,6 @@
 // glasslog sim course grade: judges a directory of answers to exercises, and writes a table.
 
+#include "cli/common/table.hpp"
 #include "cli/sim/course/course.hpp"
 #include "cli/sim/course/grader.hpp"
 #include "core/base/text/json.hpp"
@@ -94,22 +95,6 @@ Grades grade_directory(Grader& grader, const GradeFlags& flags) {
                            Grade{.reason = error.message()});
     }
     return grades;
-}
-
-// Quotes as in RFC 4180. An apostrophe keeps a spreadsheet from evaluating a cell as a formula. In
-// many languages, such as Portuguese, spreadsheets also begin a cell after a semicolon.
-std::string csv_cell(std::string_view text) {
-    constexpr std::string_view formula_signs = "=+-@\t\r";
-    constexpr std::string_view separators = ";\t\r\n";
-    std::string out;
-    bool is_at_start = true;
-    for (const char c : text) {
-        if (is_at_start && formula_signs.find(c) != std::string_view::npos) out += '\'';
-        if (c == '"') out += '"';
-        out += c;
-        if (c != ' ' && c != '"') is_at_start = separators.find(c) != std::string_view::npos;
-    }
-    return out.find_first_of(",;\"\r\n") == std::string::npos ? out : fmt::format("\"{}\"", out);
 }
 
 std::string grades_csv(const Grades& grades) {

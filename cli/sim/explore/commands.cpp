@@ -1,5 +1,6 @@
 #include "cli/sim/explore/commands.hpp"
 
+#include "cli/sim/lab/scenario_rule.hpp"
 #include "cli/sim/scenario_file.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/search/strategy.hpp"
@@ -17,7 +18,7 @@ void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& 
     add_run_command(sim, action, extensions);
     add_explore_command(sim, action, extensions);
     add_fuzz_command(sim, action);
-    add_report_command(sim, action);
+    add_report_command(sim, action, extensions);
 
     sim.begin_section("Test your own programs");
     add_test_command(sim, action);
@@ -31,11 +32,12 @@ void add_testing_commands(CLI::App& sim, Action& action, const sim::Extensions& 
 Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
                                                     const sim::Extensions& extensions,
                                                     const std::string& where) {
+    scenario.extensions.insert(scenario.extensions.end(), extensions.begin(), extensions.end());
     std::vector<std::string> names;
     for (const sim::Extension& extension : extensions)
         names.push_back(extension.name);
     for (const sim::Use& use : scenario.uses) {
-        if (std::ranges::count(names, use.name) > 0) continue;
+        if (std::ranges::count(names, use.name) > 0 || use.name == election_rule_word) continue;
         return Unexpected{InputError{
             where,
             fmt::format("this program has no extension '{}'", use.name),
@@ -43,7 +45,6 @@ Expected<sim::Scenario, InputError> with_extensions(sim::Scenario scenario,
             "run the scenario with the program that defines it; see "
             "docs/how-to/extend-the-simulator.md"}};
     }
-    scenario.extensions = extensions;
     return scenario;
 }
 

@@ -22,7 +22,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
 void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_test_command(CLI::App& sim, Action& action);
 void add_fuzz_command(CLI::App& sim, Action& action);
-void add_report_command(CLI::App& sim, Action& action);
+void add_report_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_shrink_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_replay_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);
 void add_trace_command(CLI::App& sim, Action& action, const sim::Extensions& extensions);

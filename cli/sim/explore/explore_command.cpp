@@ -1,4 +1,4 @@
-// glasslog sim explore: searches for failing runs. glasslog sim report: merges their results.
+// glasslog sim explore: searches for failing runs.
 
 #include "cli/sim/explore/commands.hpp"
 #include "cli/sim/explore/search.hpp"
@@ -50,6 +50,7 @@ Expected<Exploration, InputError> exploration_of(const ExploreFlags& flags) {
     for (auto& [path, scenario] : exploration.scenarios)
         scenario = TRY(with_extensions(std::move(scenario), flags.extensions, path));
     exploration.strategy = *sim::find_strategy(flags.strategy);
+    exploration.request.path = flags.path;
     if (exploration.strategy == sim::Strategy::exhaustive)
         exploration.seed_count = searched_seeds_max;
     const sim::Scenario& first = exploration.scenarios.front().scenario;
@@ -68,27 +69,6 @@ ExitCode run_explore(const ExploreFlags& flags) {
     if (stop == ExitCode::unusable) return *stop;
     const ExitCode code = print_summary(summary, flags.search.summary);
     return stop.value_or(code);
-}
-
-ExitCode run_report(const std::vector<std::string>& directories, SummaryFlags flags) {
-    Summary summary;
-    std::map<std::uint64_t, std::set<std::uint64_t>> parts;  // their numbers, by their count
-    for (const std::string& directory : directories) {
-        const auto invalid = read_results(directory, [&](const RunResult& one) {
-            summary.add(one);
-            parts[one.part.count].insert(one.part.number);
-        });
-        if (!invalid) return complain("sim report", invalid.error().text());
-        if (*invalid > 0)
-            fmt::print(stderr, "{}: {} invalid lines are ignored\n", directory, *invalid);
-    }
-    for (const auto& [count, numbers] : parts) {
-        if (numbers.size() < count)
-            fmt::print(stderr, "only {} of {} parts have results\n", numbers.size(), count);
-    }
-    if (summary.run_count() > 0) return print_summary(summary, flags);
-    return complain("sim report",
-                    "there are no results; glasslog sim explore --out DIR writes them");
 }
 
 }  // namespace
@@ -118,20 +98,6 @@ void add_explore_command(CLI::App& sim, Action& action, const sim::Extensions& e
         "4 no run has tested a fault, a chaos line, a named property or a sometimes mark,\n"
         "5 a guest cannot be simulated, 130 interrupted.");
     command->callback([flags, &action] { action = [flags] { return run_explore(*flags); }; });
-}
-
-void add_report_command(CLI::App& sim, Action& action) {
-    CLI::App* command =
-        sim.add_subcommand("report", "Merge and summarize the results of explore or fuzz");
-    auto directories = std::make_shared<std::vector<std::string>>();
-    auto flags = std::make_shared<SummaryFlags>();
-    command->add_option("directories", *directories, "Directories of explore --out or fuzz --out")
-        ->required();
-    add_summary_flags(*command, *flags);
-    command->footer(
-        "Example: glasslog sim report results other-machine/results\n"
-        "Exit codes: those of glasslog sim explore; 3 two results of one run differ.");
-    command->callback([=, &action] { action = [=] { return run_report(*directories, *flags); }; });
 }
 
 }  // namespace glasslog::cli

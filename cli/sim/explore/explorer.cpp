@@ -1,12 +1,18 @@
 #include "cli/sim/explore/explorer.hpp"
 
+#include "cli/sim/lab/scenario_rule.hpp"
+#include "cli/sim/scenario_file.hpp"
 #include "core/base/random.hpp"
+#include "core/base/text/nearest_word.hpp"
+#include "core/os/os_clock.hpp"
 #include "sim/language/parser/guest_parser.hpp"
+#include "sim/mistakes/mistakes.hpp"
 #include "sim/run/chaos.hpp"
 #include "sim/search/coverage.hpp"
 #include "sim/search/story.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -69,13 +75,31 @@ Tally generated_tally(const sim::RunReport& report) {
     return tally;
 }
 
-// Returns the words after `sim` with which the scenarios of this recipe are drawn.
-std::string command_of(const Exploration& exploration) {
-    const sim::fuzz::Recipe& recipe = *exploration.recipe;
-    std::string words = "fuzz";
-    if (recipe.guests) words += " --guests " + exploration.guests_path;
-    if (recipe.focus) words += fmt::format(" --focus {}", kind_of(*recipe.focus).name);
-    return recipe.mistake.empty() ? words : words + " --mistake " + recipe.mistake;
+Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzOptions& options, GuestPolicy policy) {
+    sim::fuzz::Recipe recipe;
+    if (!options.mistake.empty())
+        recipe.mistake =
+            TRY(sim::find_mistake(options.mistake, sim::Simulation::scenario, "--mistake"))->name;
+    if (!options.guests.empty()) {
+        sim::Scenario guests = TRY(read_scenario(options.guests, policy));
+        if (!sim::has_guests(guests))
+            return Unexpected{InputError{"--guests",
+                                         options.guests + " has no guests",
+                                         "a scenario with a guest line",
+                                         {}}};
+        recipe.guests = std::make_shared<sim::Scenario>(std::move(guests));
+    }
+    if (options.focus.empty()) return recipe;
+    if (const sim::fuzz::FeatureKind* const kind = sim::fuzz::find_feature(options.focus)) {
+        recipe.focus = kind->feature;
+        return recipe;
+    }
+    const std::string meant = nearest_word(options.focus, sim::fuzz::feature_names());
+    return Unexpected{
+        InputError{"--focus",
+                   fmt::format("there is no subject '{}'", options.focus),
+                   fmt::format("one of {}", fmt::join(sim::fuzz::feature_names(), ", ")),
+                   meant.empty() ? "" : fmt::format("did you mean '{}'?", meant)}};
 }
 
 std::string hash_of_text(const std::string& text) {
@@ -85,7 +109,12 @@ std::string hash_of_text(const std::string& text) {
 class Explorer {
 public:
     Explorer(const Exploration& exploration, Summary& summary)
-        : exploration_(exploration), summary_(summary) {}
+        : exploration_(exploration), summary_(summary) {
+        request_.scenario_hashes = scenario_hashes(exploration);
+        if (!exploration.recipe) request_.strategy = exploration.strategy;
+        request_.first_seed = exploration.first_seed;
+        request_.at_ms = os::OsClock().wall().milliseconds();
+    }
 
     Expected<void, IoError> run_all() {
         std::uint64_t last_seed = exploration_.recipe ? UINT64_MAX : 0;
@@ -93,8 +122,9 @@ public:
             last_seed = std::max(last_seed, sim::last_seed(one.scenario, exploration_.strategy));
         if (last_seed < exploration_.first_seed) return {};
         const std::uint64_t run_count =
-            hashes_.size() *
+            request_.scenario_hashes.size() *
             std::min(exploration_.seed_count, last_seed - exploration_.first_seed + 1);
+        if (!exploration_.is_limited_by_time) request_.run_count = run_count;
         const Part part = exploration_.part;
         if (run_count < part.number) return {};
         return run_jobs({.first = 0,
@@ -112,21 +142,13 @@ private:
         RunResult result;               // without what the run finds
     };
 
-    // The order of the scenarios rotates, or a worker could get the same one for every seed.
     Planned plan(std::uint64_t job) const {
-        const std::uint64_t number = job * exploration_.part.count + exploration_.part.number - 1;
-        const std::uint64_t round = number / hashes_.size();
-        const auto at = static_cast<std::size_t>((number + round) % hashes_.size());
-        const std::uint64_t seed = exploration_.first_seed + round;
-        if (exploration_.recipe) {
-            return {nullptr,
-                    {.key = {build_, hashes_[at], std::string(generated_strategy), seed},
-                     .scenario = command_of(exploration_)}};
-        }
-        const std::string strategy(name_of(sim::strategy_of(exploration_.strategy, seed)));
-        const NamedScenario& named = exploration_.scenarios[at];
-        return {&named.scenario,
-                {.key = {build_, hashes_[at], strategy, seed}, .scenario = named.path}};
+        const std::uint64_t run = job * exploration_.part.count + exploration_.part.number - 1;
+        const RunKey key = request_.key_of(run, build_);
+        if (exploration_.recipe)
+            return {nullptr, {.key = key, .scenario = request_.fuzz.command()}};
+        const NamedScenario& named = exploration_.scenarios[request_.scenario_of(run)];
+        return {&named.scenario, {.key = key, .scenario = named.path}};
     }
 
     // This runs in a worker. It returns "" if there is nothing to run.
@@ -135,7 +157,8 @@ private:
         if (summary_.has(result.key)) return {};
         if (scenario == nullptr) return run_generated(std::move(result));
         const auto varied = sim::vary(*scenario, exploration_.strategy, result.key.seed);
-        if (!varied) return {};
+        result.is_void = !varied;
+        if (!varied) return line_of(result);
         RecordedRun run = record_run(*varied);
         result.effects = effects_of(*scenario, run);
         for (const sim::Mark& mark : run.report.marks)
@@ -188,6 +211,7 @@ private:
             result->failure = failure_of(ended);
         }
         result->part = exploration_.part;
+        result->request = request_;
         summary_.add(*result);
         if (exploration_.on_result) exploration_.on_result(*result);
     }
@@ -195,20 +219,29 @@ private:
     const Exploration& exploration_;
     Summary& summary_;
     std::string build_ = build_name();
-    std::vector<std::string> hashes_ = scenario_hashes(exploration_);
+    Request request_ = exploration_.request;
     sim::Coverage coverage_;  // what one worker has seen
 };
 
 }  // namespace
 
+Expected<Exploration, InputError> exploration_of(const FuzzOptions& options, GuestPolicy policy) {
+    Exploration exploration;
+    exploration.recipe = TRY(recipe_of(options, policy));
+    exploration.request.fuzz = options;
+    return exploration;
+}
+
 std::string scenario_hash(const sim::Scenario& scenario) {
-    return hash_of_text(print(scenario));
+    const auto rule =
+        std::ranges::find(scenario.extensions, election_rule_word, &sim::Extension::name);
+    return hash_of_text(print(scenario) + (rule == scenario.extensions.end() ? "" : rule->about));
 }
 
 std::vector<std::string> scenario_hashes(const Exploration& exploration) {
     if (const auto& recipe = exploration.recipe)
-        return {
-            hash_of_text(command_of(exploration) + (recipe->guests ? print(*recipe->guests) : ""))};
+        return {hash_of_text(exploration.request.fuzz.command() +
+                             (recipe->guests ? print(*recipe->guests) : ""))};
     std::vector<std::string> hashes;
     for (const NamedScenario& one : exploration.scenarios)
         hashes.push_back(scenario_hash(one.scenario));

@@ -4,6 +4,7 @@
 // processes.
 
 #include "cli/sim/explore/results.hpp"
+#include "cli/sim/guests/admission.hpp"
 #include "cli/sim/workers.hpp"
 #include "sim/fuzz/generator.hpp"
 #include "sim/search/strategy.hpp"
@@ -19,7 +20,8 @@ struct Exploration {
     std::vector<NamedScenario> scenarios;
     sim::Strategy strategy = sim::Strategy::portfolio;
     std::optional<sim::fuzz::Recipe> recipe;  // in place of these two: each seed draws a scenario
-    std::string guests_path;                  // the file from which the recipe has its guests
+    Request request;                  // what the user has written; the explorer adds the rest
+    bool is_limited_by_time = false;  // and not by `seed_count`
     std::uint64_t first_seed = 1;
     std::uint64_t seed_count = 1'000;  // for each scenario
     Part part;
@@ -29,6 +31,9 @@ struct Exploration {
     std::function<void(const RunResult&)> on_result;  // optional; after the summary has it
     std::function<bool()> may_continue;               // optional; several times a second
 };
+
+// Returns a search of generated scenarios, with the default seeds.
+Expected<Exploration, InputError> exploration_of(const FuzzOptions& options, GuestPolicy policy);
 
 // Identifies the text of a scenario in results.
 std::string scenario_hash(const sim::Scenario& scenario);

@@ -1,6 +1,7 @@
 #include "cli/sim/explore/results.hpp"
 
 #include "cli/common/messages.hpp"
+#include "cli/sim/guests/test_plan.hpp"
 #include "core/base/random.hpp"
 #include "core/os/process.hpp"
 
@@ -15,6 +16,7 @@ namespace glasslog::cli {
 namespace {
 
 constexpr std::size_t shown_shapes_max = 3;
+constexpr std::size_t shown_gaps_max = 20;
 constexpr std::size_t kept_seeds_max = 100;
 constexpr std::int64_t simulated_ms_max = 100'000'000'000;  // for one run
 
@@ -27,8 +29,15 @@ std::string time_text(std::int64_t ms) {
 
 // The options that repeat the run.
 std::string arguments_of(const RunResult& run) {
-    if (run.is_generated()) return fmt::format("{0} --seeds {1}..{1}", run.scenario, run.key.seed);
-    return fmt::format("{} --strategy {} --seed {}", run.scenario, run.key.strategy, run.key.seed);
+    if (run.is_generated()) {
+        const std::string words =
+            run.request.is_known() ? run.request.fuzz.command() : run.scenario;
+        return fmt::format("{0} --seeds {1}..{1}", words, run.key.seed);
+    }
+    return fmt::format("{} --strategy {} --seed {}",
+                       quoted_for_shell(run.scenario),
+                       quoted_for_shell(run.key.strategy),
+                       run.key.seed);
 }
 
 void add_counts(Counts& sums, const Counts& counts) {
@@ -44,7 +53,63 @@ Json json_of_group(std::uint64_t count, const RunResult& first) {
             {"text", first.failure->text}};
 }
 
+Json json_of_request(const Request& request) {
+    Json json{{"path", request.path},
+              {"seeds", request.seed_count},
+              {"minutes", request.minutes},
+              {"first_seed", request.first_seed},
+              {"runs", request.run_count},
+              {"scenario_hashes", request.scenario_hashes},
+              {"at_ms", request.at_ms}};
+    if (request.strategy) json["strategy"] = name_of(*request.strategy);
+    if (!request.fuzz.focus.empty()) json["focus"] = request.fuzz.focus;
+    if (!request.fuzz.mistake.empty()) json["mistake"] = request.fuzz.mistake;
+    if (!request.fuzz.guests.empty()) json["guests"] = request.fuzz.guests;
+    return json;
+}
+
+Request request_in(const Json& json) {
+    Request request;
+    json.at("path").get_to(request.path);
+    json.at("seeds").get_to(request.seed_count);
+    json.at("minutes").get_to(request.minutes);
+    json.at("first_seed").get_to(request.first_seed);
+    json.at("runs").get_to(request.run_count);
+    json.at("scenario_hashes").get_to(request.scenario_hashes);
+    json.at("at_ms").get_to(request.at_ms);
+    request.strategy = sim::find_strategy(json.value("strategy", ""));
+    request.fuzz = {json.value("focus", ""), json.value("mistake", ""), json.value("guests", "")};
+    return request;
+}
+
 }  // namespace
+
+std::string FuzzOptions::command() const {
+    std::string words = "fuzz";
+    if (!guests.empty()) words += " --guests " + quoted_for_shell(guests);
+    if (!focus.empty()) words += " --focus " + quoted_for_shell(focus);
+    return mistake.empty() ? words : words + " --mistake " + quoted_for_shell(mistake);
+}
+
+std::string Request::command() const {
+    std::string words = strategy ? "explore " + quoted_for_shell(path) : fuzz.command();
+    if (strategy && strategy != sim::Strategy::portfolio)
+        words += fmt::format(" --strategy {}", name_of(*strategy));
+    if (seed_count > 0)
+        return words + fmt::format(" --seeds {}..{}", first_seed, first_seed + seed_count - 1);
+    return run_count > 0 ? words : words + " --minutes " + quoted_for_shell(minutes);
+}
+
+std::size_t Request::scenario_of(std::uint64_t run) const {
+    return static_cast<std::size_t>((run + run / scenario_hashes.size()) % scenario_hashes.size());
+}
+
+RunKey Request::key_of(std::uint64_t run, const std::string& build) const {
+    const std::uint64_t seed = first_seed + run / scenario_hashes.size();
+    const std::string_view name =
+        strategy ? name_of(sim::strategy_of(*strategy, seed)) : generated_strategy;
+    return {build, scenario_hashes[scenario_of(run)], std::string(name), seed};
+}
 
 std::string program_name() {
     const std::string path = os::executable_path();
@@ -73,6 +138,8 @@ std::string line_of(const RunResult& result) {
               {"coverage", result.coverage}};
     if (result.part.count > 1)
         json["part"] = {{"number", result.part.number}, {"count", result.part.count}};
+    if (result.request.is_known()) json["asked"] = json_of_request(result.request);
+    if (result.is_void) json["is_void"] = true;
     if (result.is_unacknowledged) json["is_unacknowledged"] = true;
     if (result.is_diverged) json["is_diverged"] = true;
     if (!result.refusal.empty()) json["refusal"] = result.refusal;
@@ -101,6 +168,12 @@ std::optional<RunResult> parse_result(std::string_view line) try {
     json.at("sometimes").get_to(result.marks);
     json.at("coverage").get_to(result.coverage);
     if (json.contains("part")) result.part = {json["part"].at("number"), json["part"].at("count")};
+    if (json.contains("asked")) result.request = request_in(json["asked"]);
+    if (result.part.number < 1 || result.part.number > result.part.count ||
+        result.part.count > UINT32_MAX ||
+        (result.request.run_count > 0 && result.request.scenario_hashes.empty()))
+        return std::nullopt;
+    result.is_void = json.value("is_void", false);
     result.is_unacknowledged = json.value("is_unacknowledged", false);
     result.is_diverged = json.value("is_diverged", false);
     result.refusal = json.value("refusal", "");
@@ -150,6 +223,7 @@ void Summary::Group::add(const RunResult& result) {
 
 // The coverage of a repeated run counts, because its worker may have seen other runs before.
 bool Summary::add(const RunResult& result) {
+    if (result.is_void) return void_keys_.insert(result.key).second;
     coverage_.insert(result.coverage.begin(), result.coverage.end());
     const auto [run, is_new] = runs_.try_emplace(result.key, result.hash);
     if ((run->second != result.hash || result.is_diverged) && !diverged_) diverged_ = result;
@@ -205,6 +279,20 @@ std::string Summary::untested_text() const {
         text += own;
     }
     return text;
+}
+
+std::string Summary::gaps_text() const {
+    std::string text;
+    for (const Gap& gap : std::span(gaps_).first(std::min(gaps_.size(), shown_gaps_max))) {
+        const auto& [number, count] = gap.part;
+        text += fmt::format(
+            "  incomplete: {} {}\n",
+            count == 1 ? "the search" : fmt::format("part {}/{}", number, count),
+            gap.seed ? fmt::format("lacks runs, first of seed {}", *gap.seed) : "has no results");
+        if (!gap.command.empty()) text += fmt::format("    fill it: {}\n", gap.command);
+    }
+    if (gaps_.size() <= shown_gaps_max) return text;
+    return text + "  … and more; without --part, such a command fills all parts of its search\n";
 }
 
 std::string Summary::progress() const {
@@ -292,6 +380,7 @@ std::string Summary::text(sim::Detail detail) const {
     for (const auto& [mark, count] : joined(marks_))
         text += fmt::format("  sometimes {}: reached in {}\n", mark, counted(count, "run"));
     if (!refused_) text += untested_text();
+    text += gaps_text();
     if (diverged_ || refused_)
         text +=
             fmt::format("  {}: {}\n", refused_ ? "cannot be simulated" : "diverged", obstacle());
@@ -326,6 +415,11 @@ Json Summary::json() const {
               {"sometimes", marks},
               {"diverged", diverged_ ? Json(arguments_of(*diverged_)) : Json()},
               {"failures", std::move(failures)}};
+    for (const Gap& gap : gaps_) {
+        json["gaps"].push_back({{"part", {{"number", gap.part.number}, {"count", gap.part.count}}},
+                                {"seed", gap.seed ? Json(*gap.seed) : Json()},
+                                {"command", gap.command}});
+    }
     if (refused_) json["refusal"] = obstacle();
     total().write_to(json);
     if (!breadth_.is_empty()) json["generated"] = breadth_.json(total().properties);
@@ -343,7 +437,7 @@ ExitCode Summary::exit_code() const {
     if (refused_) return ExitCode::refused;
     if (diverged_) return ExitCode::nondeterminism;
     if (!findings_.empty()) return ExitCode::failed;
-    return untested_text().empty() ? ExitCode::done : ExitCode::false_green;
+    return gaps_.empty() && untested_text().empty() ? ExitCode::done : ExitCode::false_green;
 }
 
 }  // namespace glasslog::cli

@@ -10,6 +10,7 @@
 #include "cli/sim/explore/breadth.hpp"
 #include "cli/sim/tally.hpp"
 #include "sim/search/failure.hpp"
+#include "sim/search/strategy.hpp"
 
 #include <set>
 
@@ -40,6 +41,46 @@ struct Part {
     std::uint64_t count = 1;
 };
 
+// The options of `sim fuzz` that decide what a seed draws. Each may be empty.
+struct FuzzOptions {
+    std::string focus;
+    std::string mistake;
+    std::string guests;  // a scenario file
+
+    // Returns the words after `sim`, quoted for a shell.
+    std::string command() const;
+};
+
+// What a search was asked for, with all its parts. Results of version 1.0 have an empty one.
+struct Request {
+    std::string path;  // of the explored scenarios; empty for generated ones
+    FuzzOptions fuzz;
+    std::vector<std::string> scenario_hashes;
+    std::optional<sim::Strategy> strategy;  // empty for generated scenarios
+    std::uint64_t first_seed = 1;
+    std::uint64_t seed_count = 0;  // of --seeds; 0 without that option
+    std::string minutes;
+    std::uint64_t run_count = 0;  // 0: as many as the time allows
+    std::int64_t at_ms = 0;       // when this process has begun it, since 1970
+
+    bool is_known() const { return !scenario_hashes.empty(); }
+
+    // Returns the words after `sim` that repeat it, quoted for a shell, without --part and --out.
+    std::string command() const;
+
+    // Runs count from 0. The order of the scenarios rotates, or a worker or a part could get the
+    // same one for every seed.
+    std::size_t scenario_of(std::uint64_t run) const;
+    RunKey key_of(std::uint64_t run, const std::string& build) const;
+};
+
+// A part of a search that lacks results.
+struct Gap {
+    Part part;
+    std::optional<std::uint64_t> seed = {};  // the first that is missing, unless time is the limit
+    std::string command = {};                // fills the gap; empty if it is not known
+};
+
 struct RunResult {
     RunKey key;
     std::string scenario;  // its path, or the words after `sim` that generate it
@@ -56,6 +97,8 @@ struct RunResult {
     std::string refusal;       // why a guest cannot be simulated
     bool is_diverged = false;  // a second run with this key had other events
     Part part;                 // The run belongs to this part of its search.
+    Request request;
+    bool is_void = false;  // The strategy has no run for this seed, so only the key is set.
 
     bool is_generated() const { return key.strategy == generated_strategy; }
 };
@@ -75,7 +118,7 @@ public:
     // Returns false if the summary has this run already.
     bool add(const RunResult& result);
 
-    bool has(const RunKey& key) const { return runs_.contains(key); }
+    bool has(const RunKey& key) const { return runs_.contains(key) || void_keys_.contains(key); }
 
     std::uint64_t run_count() const { return runs_.size(); }
 
@@ -101,6 +144,13 @@ public:
     void set_file(const std::string& failure, const std::string& path) {
         findings_.at(failure).file = path;
     }
+
+    bool has_file(const std::string& failure) const {
+        const auto finding = findings_.find(failure);
+        return finding == findings_.end() || !finding->second.file.empty();
+    }
+
+    void set_gaps(std::vector<Gap> gaps) { gaps_ = std::move(gaps); }
 
     // True if the generated runs have reached all that they can.
     bool is_complete() const { return breadth_.is_complete(total().properties); }
@@ -129,10 +179,13 @@ private:
 
     Tally total() const;
     std::string untested_text() const;
+    std::string gaps_text() const;
 
     std::map<RunKey, std::string> runs_;  // their hashes
     std::optional<RunResult> diverged_;   // the first run that has had two hashes
     std::optional<RunResult> refused_;
+    std::set<RunKey> void_keys_;
+    std::vector<Gap> gaps_;
     std::set<std::string> builds_;
     std::set<std::uint32_t> coverage_;
     std::int64_t simulated_ms_ = 0;

@@ -4,8 +4,10 @@
 #include "cli/common/messages.hpp"
 #include "cli/sim/campaign.hpp"
 #include "cli/sim/explore/commands.hpp"
+#include "cli/sim/measures.hpp"
 #include "cli/sim/replay/leaks.hpp"
 #include "cli/sim/scenario_file.hpp"
+#include "cli/sim/variants.hpp"
 #include "core/os/process.hpp"
 #include "core/os/trace/file_sink.hpp"
 #include "core/trace/kinds/guest.hpp"
@@ -32,6 +34,9 @@ struct SimFlags {
     std::optional<std::uint64_t> seed;
     std::string seeds;  // "A..B"
     std::string strategy;
+    std::vector<std::string> sets;
+    bool is_csv = false;
+    bool is_plotted = false;
     int jobs = 2;
     std::string trace;
     bool is_json = false;
@@ -49,6 +54,7 @@ constexpr const char* run_examples =
     "  glasslog sim run power-loss\n"
     "  glasslog sim run my.scenario --seeds 1..1000 --jobs 2\n"
     "  glasslog sim run my.scenario --trace my.trace && glasslog-gui my.trace\n"
+    "  glasslog sim run my.scenario --seeds 100 --set coordination=kraft,zookeeper --csv\n"
     "  glasslog sim run acks --print >my.scenario\n"
     "  glasslog sim run my.scenario --seed 7 --check-determinism\n"
     "Exit codes: 0 the scenario holds, 1 it is violated, 2 invalid scenario, 3 nondeterministic "
@@ -137,23 +143,52 @@ ExitCode check_and_run(const sim::Scenario& scenario, const SimFlags& flags) {
     return judged == ExitCode::done ? checked : judged;
 }
 
+// A failure of one variant counts before a gap in what another has tested.
+ExitCode run_variants(const std::vector<ScenarioVariant>& variants, const SimFlags& flags) {
+    const sim::Scenario& first = variants.front().scenario;
+    Expected<sim::SeedRange, InputError> seeds = sim::SeedRange{first.seed, first.seed};
+    if (!flags.seeds.empty()) seeds = sim::parse_seeds(flags.seeds);
+    if (!seeds) return complain("sim", seeds.error());
+    if (flags.is_plotted && first.measures.empty())
+        return complain("sim", "--plot: the scenario has no measure line");
+    Output output = flags.lists_properties ? Output::full_text : Output::text;
+    if (flags.is_json) output = Output::json;
+    if (flags.is_csv) output = Output::csv;
+    if (flags.is_csv) fmt::print("{}\n", csv_head(variants.front().settings, first.measures));
+    ExitCode worst = ExitCode::done;
+    for (const ScenarioVariant& variant : variants) {
+        const RunSeed run = [&variant](std::uint64_t seed) {
+            return sim::report_json(sim::run_scenario(variant.scenario, seed));
+        };
+        const Experiment experiment{variant.settings, first.measures.size(), flags.is_plotted};
+        const ExitCode code = run_campaign(run, *seeds, flags.jobs, output, experiment);
+        if (worst == ExitCode::done || (worst == ExitCode::false_green && code != ExitCode::done))
+            worst = code;
+    }
+    return worst;
+}
+
 ExitCode run(const SimFlags& flags) {
     const GuestPolicy policy = flags.only_prints ? GuestPolicy::inert : GuestPolicy::unless_link;
-    const auto scenario =
-        read_run(flags.file, flags.strategy, flags.seed, flags.extensions, policy);
-    if (!scenario) return complain("sim", scenario.error());
+    const auto given = read_run(flags.file, flags.strategy, flags.seed, flags.extensions, policy);
+    if (!given) return complain("sim", given.error());
+    const auto variants = variants_of(*given, flags.sets);
+    if (!variants) return complain("sim", variants.error());
+    const bool needs_one = flags.only_prints || flags.checks_determinism || !flags.trace.empty();
+    if (needs_one && variants->size() > 1)
+        return complain("sim",
+                        "--print, --trace and --check-determinism need one value in each --set");
+    const sim::Scenario& scenario = variants->front().scenario;
     if (flags.only_prints) {
-        fmt::print("{}", sim::print(*scenario));
+        fmt::print("{}", sim::print(scenario));
         return ExitCode::done;
     }
-    if (flags.checks_determinism) return check_and_run(*scenario, flags);
+    if (flags.checks_determinism) return check_and_run(scenario, flags);
     const auto apart = check_output("--trace", flags.trace, {flags.file});
     if (!apart) return complain("sim", apart.error());
-    if (flags.seeds.empty()) return run_one(*scenario, flags);
-    const auto seeds = sim::parse_seeds(flags.seeds);
-    if (!seeds) return complain("sim", seeds.error());
-    const Output text = flags.lists_properties ? Output::full_text : Output::text;
-    return run_campaign(*scenario, *seeds, flags.jobs, flags.is_json ? Output::json : text);
+    const bool is_table = variants->size() > 1 || flags.is_csv || flags.is_plotted;
+    if (flags.seeds.empty() && !is_table) return run_one(scenario, flags);
+    return run_variants(*variants, flags);
 }
 
 // Reads commands from standard input, and writes the trace to standard output.
@@ -215,6 +250,22 @@ void add_checking_options(CLI::App& command, SimFlags& flags) {
         ->needs(check);
 }
 
+void add_experiment_options(CLI::App& command, SimFlags& flags) {
+    command
+        .add_option("--set [NAME:]KEY=A,B",
+                    flags.sets,
+                    "Run with each of these values on the cluster line, or on the line of a topic, "
+                    "a load, net or disk; can be repeated")
+        ->one_value_each();
+    auto* csv = command.add_flag("--csv", flags.is_csv, "Print a table with a row for each run");
+    auto* plot = command.add_flag("--plot", flags.is_plotted, "Plot the times of each measure");
+    for (const char* other : {"--json", "--trace", "--print", "--check-determinism"}) {
+        csv->excludes(other);
+        plot->excludes(other);
+    }
+    csv->excludes("--properties");
+}
+
 }  // namespace
 
 void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& extensions) {
@@ -239,6 +290,7 @@ void add_run_command(CLI::App& sim, Action& action, const sim::Extensions& exten
     add_properties_flag(*command, flags->lists_properties);
     command->add_flag("--json", flags->is_json, "Print a JSON object for each run");
     add_checking_options(*command, *flags);
+    add_experiment_options(*command, *flags);
     command->footer(run_examples + scenario_words_help());
     add_action(*command, flags, action, run);
 }

@@ -5,6 +5,7 @@
 #include "cli/sim/explore/commands.hpp"
 #include "core/base/text/parse.hpp"
 #include "core/os/os_clock.hpp"
+#include "core/os/os_random.hpp"
 #include "core/os/process.hpp"
 #include "sim/language/parser/token_reader.hpp"
 
@@ -118,7 +119,17 @@ Expected<Part, InputError> parse_part(std::string_view text) {
 }
 
 Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& exploration) {
-    if (!flags.minutes.empty()) exploration.seed_count = searched_seeds_max;
+    const bool is_exhaustive =
+        !exploration.recipe && exploration.strategy == sim::Strategy::exhaustive;
+    if (!flags.seeds && !flags.minutes.empty() && !is_exhaustive) {
+        // A search draws its range, so that it does not repeat the seeds of an earlier one.
+        constexpr std::uint64_t range_count = 1'000'000;
+        const std::uint64_t range = 1 + os::OsRandom().draw("seeds", "") % range_count;
+        exploration.first_seed = range * searched_seeds_max + 1;
+        exploration.seed_count = searched_seeds_max;
+        exploration.is_limited_by_time = true;
+        exploration.request.minutes = flags.minutes;
+    }
     if (!flags.seeds) return {};
     const sim::SeedRange seeds = TRY(sim::parse_seeds(*flags.seeds));
     if (seeds.first == 0 || seeds.last > std::uint64_t{INT64_MAX} ||
@@ -131,6 +142,7 @@ Expected<void, InputError> apply_seeds(const SearchFlags& flags, Exploration& ex
     }
     exploration.first_seed = seeds.first;
     exploration.seed_count = seeds.last - seeds.first + 1;
+    exploration.request.seed_count = exploration.seed_count;
     return {};
 }
 
@@ -149,11 +161,15 @@ void add_summary_flags(CLI::App& command, SummaryFlags& flags) {
     command.add_flag("--json", flags.is_json, "Print the summary as JSON");
 }
 
+void add_jobs_option(CLI::App& command, int& job_count) {
+    command.add_option("--jobs N", job_count, "Parallel processes (default: 2)")
+        ->check(CLI::Range(1, 256));
+}
+
 void add_effort_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds) {
     command.add_option("--seeds N|A..B", flags.seeds, about_seeds);
     command.add_option("--minutes M", flags.minutes, "Stop after this time, such as 0.5 or 60");
-    command.add_option("--jobs N", flags.job_count, "Parallel processes (default: 2)")
-        ->check(CLI::Range(1, 256));
+    add_jobs_option(command, flags.job_count);
     command
         .add_option("--run-seconds S",
                     flags.run_seconds,
@@ -187,6 +203,8 @@ std::optional<ExitCode> run_search(const char* command,
         return complain(command, applied.error());
     const auto time_limit = parse_minutes(flags.minutes);
     if (!time_limit) return complain(command, time_limit.error());
+    if (exploration.is_limited_by_time)
+        fmt::print(stderr, "the seeds begin at {}\n", exploration.first_seed);
     os::Descriptor file;
     if (!flags.out.empty()) {
         auto resumed = resume(flags.out, exploration, summary);

@@ -32,6 +32,7 @@ struct SearchFlags {
 };
 
 void add_summary_flags(CLI::App& command, SummaryFlags& flags);
+void add_jobs_option(CLI::App& command, int& job_count);
 
 // The first adds only the options that say how long to search; the second adds all.
 void add_effort_options(CLI::App& command, SearchFlags& flags, const std::string& about_seeds);

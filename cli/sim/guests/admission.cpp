@@ -1,11 +1,13 @@
 #include "cli/sim/guests/admission.hpp"
 
+#include "cli/sim/lab/scenario_rule.hpp"
 #include "core/base/text/printable.hpp"
 #include "sim/host/linux_host.hpp"
 #include "sim/language/parser/guest_parser.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace glasslog::cli {
@@ -24,7 +26,8 @@ std::optional<std::string> objection_to_guests(const ScenarioOrigin& origin, Gue
     if (policy == GuestPolicy::on_request) return "if you trust this file, add --allow-guests";
     if (policy == GuestPolicy::allowed || !origin.is_link) return std::nullopt;
     return fmt::format(
-        "a link starts no guest; read it with glasslog sim run --print {}, and if you trust it, "
+        "a link starts no guest and no rule; read it with glasslog sim run --print {}, and if you "
+        "trust it, "
         "save that text as a scenario",
         origin.path);
 }
@@ -34,9 +37,16 @@ std::optional<std::string> objection_to_guests(const ScenarioOrigin& origin, Gue
 Expected<sim::Scenario, InputError> admit_guests(sim::Scenario scenario,
                                                  const ScenarioOrigin& origin,
                                                  GuestPolicy policy) {
-    if (policy == GuestPolicy::inert || !sim::has_guests(scenario)) return scenario;
-    if (const auto objection = objection_to_guests(origin, policy))
+    const auto rule = std::ranges::find(scenario.uses, election_rule_word, &sim::Use::name);
+    const bool has_rule = rule != scenario.uses.end();
+    if (policy == GuestPolicy::inert || !(has_rule || sim::has_guests(scenario))) return scenario;
+    if (const auto objection = objection_to_guests(origin, policy)) {
         TRY(sim::check_without_guests(scenario, origin.path, Wording::verbatim(*objection)));
+        return Unexpected{InputError{origin.path,
+                                     "its election rule would run code on this computer",
+                                     {},
+                                     *objection}};
+    }
     const std::string folder = folder_of_file(origin.path);
     if (folder.find('"') != folder.npos || printable_line(folder) != folder) {
         return Unexpected{InputError{printable_line(folder),
@@ -44,7 +54,19 @@ Expected<sim::Scenario, InputError> admit_guests(sim::Scenario scenario,
                                      "a path without double quotes and control characters",
                                      {}}};
     }
-    sim::give_host(scenario, sim::host::make_linux_host, folder);
+    if (sim::has_guests(scenario)) sim::give_host(scenario, sim::host::make_linux_host, folder);
+    if (!has_rule) return scenario;
+    if (rule->words.size() != 1 ||
+        std::ranges::count(scenario.uses, election_rule_word, &sim::Use::name) > 1) {
+        return Unexpected{InputError{origin.path,
+                                     "it names no rule, or several",
+                                     "one line such as use election-rule mine.cpp",
+                                     {}}};
+    }
+    std::string& source = rule->words.front();
+    source = (std::filesystem::path(folder) / source).lexically_normal();
+    TRY(check_fits_election_rule(scenario, origin.path));
+    scenario.extensions.push_back(TRY(load_election_rule(source)));
     return scenario;
 }
 
@@ -56,13 +78,17 @@ sim::Scenario relative_to_file(sim::Scenario scenario, const std::string& path) 
         guest->directory = std::filesystem::path(guest->directory).lexically_relative(folder);
         if (guest->directory == ".") guest->directory.clear();
     }
+    for (sim::Use& use : scenario.uses) {
+        if (use.name == election_rule_word)
+            use.words.front() = std::filesystem::path(use.words.front()).lexically_relative(folder);
+    }
     return scenario;
 }
 
 void add_allow_guests_flag(CLI::App& command, bool& is_set) {
     command.add_flag("--allow-guests",
                      is_set,
-                     "Run the commands in the guest lines of this file, with all your rights");
+                     "Run the guests and the election rule of this file, with all your rights");
 }
 
 }  // namespace glasslog::cli

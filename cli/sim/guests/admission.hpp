@@ -1,10 +1,12 @@
 #pragma once
 
-// Decides whether the guests of a scenario may run. A guest is a command, so a file that somebody
-// else may have sent never starts one unless the user has asked for that
+// Decides whether the guests of a scenario may run, and its election rule. Both are code, so a
+// file that somebody else may have sent never starts them unless the user has asked for that
 // (docs/reference/guests.md, "Safety").
 
 #include "cli/common/commands.hpp"
+#include "core/base/errors.hpp"
+#include "core/base/expected.hpp"
 #include "sim/language/scenario.hpp"
 
 #include <string>
@@ -26,8 +28,8 @@ struct ScenarioOrigin {
     bool is_link = false;
 };
 
-// Gives the scenario a host and makes the directories of its guests absolute, if the policy allows
-// that.
+// Gives the scenario a host and its election rule, and makes their paths absolute, if the policy
+// allows that.
 Expected<sim::Scenario, InputError> admit_guests(sim::Scenario scenario,
                                                  const ScenarioOrigin& origin,
                                                  GuestPolicy policy);

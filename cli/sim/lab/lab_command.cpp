@@ -161,6 +161,7 @@ std::string lab_command_line(const LabFlags& flags,
 struct LabReport {
     lab::Arena arena = lab::Arena::partition;
     lab::Setup setup;
+    std::vector<lab::Step> possible;
     bool has_rule = false;
     bool has_own_search = false;
     bool has_search_failed = false;  // The experiment's own search has returned false.
@@ -190,7 +191,7 @@ std::string cluster_text(const LabReport& report) {
 
 std::vector<std::string_view> action_names(const LabReport& report) {
     std::vector<std::string_view> names;
-    for (const lab::Step& step : lab::all_steps(report.arena, report.setup)) {
+    for (const lab::Step& step : report.possible) {
         if (names.empty() || names.back() != kind_of(step.action).name)
             names.push_back(kind_of(step.action).name);
     }
@@ -354,7 +355,8 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
     ignore(os::remove_tree(file.directory), "this only tidies up early, in case of Ctrl-C");
     LabReport report{.arena = lab::arena_of(experiment)};
     report.setup = TRY(lab_setup(flags, report.arena));
-    report.has_rule = experiment.choose_leader != nullptr || experiment.grant_vote != nullptr;
+    report.possible = lab::all_steps(experiment, report.setup);
+    report.has_rule = experiment.choose_leader || experiment.grant_vote;
     report.has_own_search = experiment.search != nullptr;
     lab::Laboratory laboratory(experiment, report.setup, probe);
     report.properties = TRY(watched_in_lab(flags, laboratory.referee()));
@@ -364,8 +366,8 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
     const bool is_search = flags.steps.empty();
     if (is_search) report.has_search_failed = !laboratory.search(effort);
     report.coverage = probe.coverage;
-    report.steps = is_search ? laboratory.counter_example()
-                             : TRY(given_steps(flags, lab::all_steps(report.arena, report.setup)));
+    report.steps =
+        is_search ? laboratory.counter_example() : TRY(given_steps(flags, report.possible));
     if (!report.steps.empty()) report.story = *laboratory.tell(report.steps);
     const bool has_failure_vanished = is_search && report.story && !report.story->finding;
     if (!laboratory.referee().is_consistent() || has_failure_vanished) {
@@ -373,7 +375,8 @@ Expected<LabOutcome, InputError> run_experiment(const LabFlags& flags,
                           .complaint =
                               "your code has given different answers to the same "
                               "question; it must not use random numbers, the time, or "
-                              "variables that it changes"};
+                              "variables that it changes; a parameter RuleState& gives a rule a "
+                              "clock and a memory"};
     }
     // A run that holds must not replace the counter-example in the default file.
     const bool is_traced = report.story && (report.story->finding || !flags.trace.empty());
@@ -468,16 +471,19 @@ void add_lab_search_flags(CLI::App& command, LabFlags& flags) {
 std::string lab_glossary() {
     std::string out = "Steps, in which X and Y are nodes:\n";
     for (const lab::ActionKind& kind : lab::action_kinds) {
+        const char* const peers = kind.parties == lab::Parties::survivors ? "X and Y" : "Y";
         out += fmt::format("  {:<12}{}\n",
                            kind.name,
-                           fmt::format(fmt::runtime(kind.sentence), "X", "Y", "a record"));
+                           fmt::format(fmt::runtime(kind.sentence), "X", peers, "a record"));
     }
     return out +
            "Properties:\n"
            "  leader-completeness     Every leader has all committed records.\n"
-           "  partitions-available    There is a leader when all brokers are alive.\n"
+           "  partitions-available    There is a leader when all brokers are alive, or a\n"
+           "                          majority with one that is in sync or eligible.\n"
            "  leader-is-live-replica  The rule returns the id of a live replica, or nobody.\n"
-           "  eventual-leader         In a quorum, some node wins each contest.\n";
+           "  eventual-leader         Any majority of the voters elects one of its members.\n"
+           "A rule with a clock has a minute to elect, and only such a rule gets the step wait.\n";
 }
 
 }  // namespace

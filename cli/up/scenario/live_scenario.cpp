@@ -103,8 +103,10 @@ private:
             if (std::holds_alternative<sim::When>(block.trigger))
                 return refuse(block.place, "a when block", "give it a time, for example at 5s");
             const auto* const at = std::get_if<sim::At>(&block.trigger);
-            time = at != nullptr ? std::max(time, at->time)
-                                 : time + std::get<sim::After>(block.trigger).time;
+            const auto* const after = std::get_if<sim::After>(&block.trigger);
+            if ((at != nullptr ? at->spread : after->spread) > Duration())
+                return refuse(block.place, "a random time", "give it one time, for example at 5s");
+            time = at != nullptr ? std::max(time, at->time) : time + after->time;
             for (const sim::Step& step : block.steps)
                 TRY(add(time, step, block.place));
         }

@@ -122,10 +122,14 @@ void Controller::unfence(const Broker& broker, Records& records) const {
     change.fenced = -1;
     if (broker.is_in_controlled_shutdown) change.in_controlled_shutdown = -1;
     records.emplace_back(std::move(change));
+    elect_where_leaderless(broker.id, records);
+}
+
+void Controller::elect_where_leaderless(NodeId broker, Records& records) const {
     update_leaders(
-        {.returns = broker.id},
+        {.returns = broker},
         [&](const PartitionState& one) {
-            return one.leader == no_node && contains(one.replicas, broker.id);
+            return one.leader == no_node && contains(one.replicas, broker);
         },
         records);
 }
@@ -180,6 +184,9 @@ Response Controller::decide(const BrokerHeartbeatRequest& request,
     take_directories(request, step, records);
     switch (step) {
         case BrokerStep::stay:
+            // A rule of the laboratory can depend on the time, so it is asked again.
+            if (options_.rules.chooser != nullptr && records.empty() && is_active(image_, id))
+                elect_where_leaderless(id, records);
             break;
         case BrokerStep::fence:
             fence(broker, records);

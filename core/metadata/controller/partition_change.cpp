@@ -28,10 +28,11 @@ std::vector<Uuid> directories_of(const Image& image,
 
 class PartitionEditor {
 public:
-    PartitionEditor(const PartitionState& before,
+    PartitionEditor(const PartitionRef& which,
+                    const PartitionState& before,
                     const PartitionTarget& target,
                     const ChangeScope& scope)
-        : before_(before), target_(target), scope_(scope), after_(before) {
+        : which_(which), before_(before), target_(target), scope_(scope), after_(before) {
         if (target.isr) after_.isr = *target.isr;
         if (target.replicas) after_.replicas = *target.replicas;
         if (target.adding) after_.adding_replicas = *target.adding;
@@ -48,10 +49,10 @@ public:
         check_result();
     }
 
-    protocol::PartitionChangeRecord record(const PartitionRef& which) const {
+    protocol::PartitionChangeRecord record() const {
         protocol::PartitionChangeRecord record;
-        record.topic_id = which.topic;
-        record.partition_id = which.index;
+        record.topic_id = which_.topic;
+        record.partition_id = which_.index;
         const auto set = [](auto& field, const auto& before, const auto& after) {
             if (before != after) field = after;
         };
@@ -190,7 +191,10 @@ private:
         if (scope_.rules.election == ElectionRule::any_live_replica) kind = ElectionKind::unclean;
         const Election own = choose_leader(ballot, kind);
         LeaderChooser* const chooser = scope_.rules.chooser;
-        const Election election = chooser == nullptr ? own : chooser->choose(ballot, own);
+        const Election election =
+            chooser == nullptr
+                ? own
+                : chooser->choose({which_, before_.leader_epoch, min_isr()}, ballot, own);
         after_.leader = election.leader;
         if (election.from == ElectedFrom::eligible) {
             after_.isr = {election.leader};
@@ -279,6 +283,7 @@ private:
               "no replica is added and removed");
     }
 
+    const PartitionRef& which_;
     const PartitionState& before_;
     const PartitionTarget& target_;
     const ChangeScope& scope_;
@@ -314,7 +319,7 @@ std::optional<protocol::PartitionChangeRecord> change_partition(const PartitionR
                                                                 const PartitionState& before,
                                                                 const PartitionTarget& target,
                                                                 const ChangeScope& scope) {
-    auto record = PartitionEditor(before, target, scope).record(which);
+    auto record = PartitionEditor(which, before, target, scope).record();
     if (is_empty(record)) return std::nullopt;
     return record;
 }

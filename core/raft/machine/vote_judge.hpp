@@ -13,7 +13,10 @@ public:
 
     // A voter calls this when it is free to grant the vote or pre-vote. `is_up_to_date` is what
     // Raft answers.
-    virtual bool grants(const VoteRequest& request, const State& voter, bool is_up_to_date) = 0;
+    virtual bool grants(const VoteRequest& request,
+                        const State& voter,
+                        bool is_up_to_date,
+                        Instant now) = 0;
 };
 
 }  // namespace glasslog::raft

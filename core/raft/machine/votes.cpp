@@ -116,7 +116,7 @@ bool Stepper::is_up_to_date(const VoteRequest& request) const {
     const bool is_as_new =
         LogTail{request.last_epoch, request.end} >= LogTail{state_.last_epoch(), state_.log_end};
     VoteJudge* const judge = options_.rules.judge;
-    return judge == nullptr ? is_as_new : judge->grants(request, state_, is_as_new);
+    return judge == nullptr ? is_as_new : judge->grants(request, state_, is_as_new, now_);
 }
 
 // The candidate need not be in this node's voter set. A voter that was just added may be needed as

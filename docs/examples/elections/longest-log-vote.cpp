@@ -12,7 +12,7 @@ bool my_rule(const Vote& vote) {
 }
 
 // A property is checked after every step. The laboratory itself checks that each leader has all
-// committed records, and that some node can win when all reach each other.
+// committed records, and that any majority of the voters can elect a leader.
 bool a_new_leader_has_a_new_epoch(const Cluster& before, const Cluster& after) {
     if (after.leader == nobody || after.leader == before.leader) return true;
     return after.epoch > before.epoch;

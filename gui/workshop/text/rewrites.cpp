@@ -100,7 +100,7 @@ bool names_vanished(const Move& move, NameSet& vanished) {
 bool is_claim_about_end(const SplitLine& line) {
     const std::string_view keyword = line.word(0);
     return (keyword == "expect" && line.word(1) != "violation") || keyword == "eventually" ||
-           keyword == "sometimes";
+           keyword == "sometimes" || keyword == "measure";
 }
 
 // A line with further statements stays, because one of them may affect the run.

@@ -323,7 +323,9 @@ void ServerWatch::on_fold(const metadata::Image& image, const raft::CommittedBat
     view_.report(property::snapshot_restores_state, judge_round_trip(image));
     if (image.topics.empty()) return;
     view_.report(property::candidates_current, judge_candidates(image));
-    if (before != nullptr) view_.report(property::work_scheduled, judge_duties(*before, image));
+    // A user's rule may wait, for as long as `partitions-available` allows.
+    if (before != nullptr && !view_.program.has_election_rule())
+        view_.report(property::work_scheduled, judge_duties(*before, image));
 }
 
 void ServerWatch::judge_snapshot(const metadata::Image& loaded) {

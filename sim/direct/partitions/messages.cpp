@@ -347,6 +347,7 @@ bool World::report_logs(const Broker& broker) {
 // logs to report.
 bool World::beat(Broker& broker) {
     const bool is_needed = std::ranges::any_of(brokers_, &Broker::wants_shutdown) ||
+                           options_.rules.controller.chooser != nullptr ||
                            controller_.latest().broker(broker.id)->is_fenced;
     const bool has_reported = report_logs(broker);
     if (!broker.is_up || !is_needed) return has_reported;

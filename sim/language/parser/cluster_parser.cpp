@@ -36,6 +36,9 @@ public:
                         : take_members("z", scenario_.ensemble));
         while (!line_.is_at_end())
             TRY(take_option());
+        std::erase_if(scenario_.late_brokers, [this](const std::string& name) {
+            return std::ranges::count(scenario_.brokers, name) == 0;
+        });
         if (scenario_.is_zookeeper_mode) TRY(replace_controllers());
         TRY(check_coordination());
         const bool needs_format = !scenario_.release.empty() || scenario_.is_quorum_static;
@@ -51,6 +54,10 @@ private:
             scenario_.reactors = static_cast<std::int32_t>(TRY(line_.take_count(1, 8)));
         } else if (has_brokers && line_.skip("directories")) {
             scenario_.directories = static_cast<std::int32_t>(TRY(line_.take_count(1, 9)));
+        } else if (has_brokers && line_.skip("brokers")) {
+            forget(scenario_.brokers);
+            TRY(take_members("b", scenario_.brokers));
+            if (scenario_.is_combined) combine_all();
         } else if (has_brokers && line_.skip("controllers")) {
             TRY(take_controllers());
         } else if (scenario_.ensemble.empty() && line_.skip("ensemble")) {
@@ -93,7 +100,7 @@ private:
         return text == "reactors" || text == "controllers" || text == "release" ||
                text == "later" || text == "ensemble" || text == "coordination" ||
                text == "directories" || text == "quorum" || text == "clients" ||
-               text.find('=') != std::string::npos;
+               text == "brokers" || text.find('=') != std::string::npos;
     }
 
     // The first broker always starts, so that clients have a bootstrap server.
@@ -108,6 +115,9 @@ private:
 
     // Takes "3", "combined" for all brokers, or names, of which some may be those of brokers.
     Taken take_controllers() {
+        forget(scenario_.controllers);
+        names_.insert(scenario_.brokers.begin(), scenario_.brokers.end());
+        scenario_.is_combined = false;
         const bool is_c_taken = std::ranges::any_of(loads_, [](const std::string& name) {
             return name.starts_with('c') && parse_number<int>(name.substr(1));
         });
@@ -115,6 +125,12 @@ private:
             return take_members(is_c_taken ? "k" : "c", scenario_.controllers);
         combine_all();
         return {};
+    }
+
+    // As with settings, the last list of members wins, so that a change can replace one.
+    void forget(std::vector<std::string>& members) {
+        for (const std::string& name : std::exchange(members, {}))
+            names_.erase(name);
     }
 
     void combine_all() {

@@ -207,6 +207,23 @@ Read<Eventually> take_eventually(TokenReader& line, const Vocabulary& words) {
     return goal;
 }
 
+Read<Measure> take_measure(TokenReader& line, const Vocabulary& words, const Scenario& above) {
+    Measure measure;
+    const TextPlace place = line.place();
+    measure.name = TRY(line.take_word(phrase("a name")));
+    if (std::ranges::count(above.measures, measure.name, &Measure::name) > 0) {
+        return Unexpected{line.error_at(place,
+                                        phrase("'%1' is already defined", measure.name),
+                                        phrase("a new name"),
+                                        {})};
+    }
+    TRY(line.take_one_of({"from"}));
+    measure.from = TRY(take_condition(line, words));
+    TRY(line.take_one_of({"to"}));
+    measure.to = TRY(take_condition(line, words));
+    return measure;
+}
+
 Read<void> take_expect(TokenReader& line, const Vocabulary& words, std::vector<Expect>& expects) {
     const TextPlace place = line.place();
     if (line.skip("violation")) {
@@ -236,12 +253,8 @@ std::string print_always(const Always& always) {
 }  // namespace
 
 const std::vector<std::string>& property_words() {
-    static const std::vector<std::string> words{"always",
-                                                "waive",
-                                                "sometimes",
-                                                "eventually",
-                                                "history",
-                                                "expect"};
+    static const std::vector<std::string>
+        words{"always", "waive", "sometimes", "eventually", "measure", "history", "expect"};
     return words;
 }
 
@@ -253,6 +266,7 @@ Read<void> take_property(TokenReader& line,
     if (word == "waive") scenario.waivers.push_back(TRY(take_waiver(line)));
     if (word == "sometimes") scenario.sometimes.push_back(TRY(take_sometimes(line, words)));
     if (word == "eventually") scenario.eventually.push_back(TRY(take_eventually(line, words)));
+    if (word == "measure") scenario.measures.push_back(TRY(take_measure(line, words, scenario)));
     if (word == "history") scenario.always.push_back(TRY(take_history(line)));
     if (word == "expect") TRY(take_expect(line, words, scenario.expects));
     return line.take_end();
@@ -310,6 +324,8 @@ std::string print_properties(const Scenario& scenario) {
         out += fmt::format("sometimes {}\n", print(mark));
     for (const Eventually& goal : scenario.eventually)
         out += fmt::format("eventually {}\n", print(goal));
+    for (const Measure& one : scenario.measures)
+        out += fmt::format("measure  {} from {} to {}\n", one.name, print(one.from), print(one.to));
     for (const Expect& expect : scenario.expects) {
         out += fmt::format(
             "expect   {}\n",

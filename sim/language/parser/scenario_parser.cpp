@@ -118,6 +118,14 @@ Expected<std::string, InputError> take_mistake(TokenReader& line) {
     return Unexpected{line.error_at(place, wording_of(error))};
 }
 
+// Takes "4s", or "4s..6s".
+template <typename Trigger>
+Read<Trigger> take_time(TokenReader& line) {
+    if (line.peek().text.find("..") == std::string::npos) return Trigger{TRY(line.take_duration())};
+    const Latency range = TRY(line.take_range());
+    return Trigger{range.low, range.high - range.low};
+}
+
 class Parser {
 public:
     Parser(std::string where, std::span<const ConditionFunction> functions)
@@ -397,8 +405,11 @@ private:
 
     Read<void> read_use(TokenReader& line) {
         Use use{TRY(line.take_word(phrase("the name of an extension")))};
-        while (!line.is_at_end())
-            use.words.push_back(TRY(line.take_word(phrase("a word, a number or a time"))));
+        while (!line.is_at_end()) {
+            use.words.push_back(TRY(line.peek().kind == TokenKind::text
+                                        ? line.take_text()
+                                        : line.take_word(phrase("a word, a number or a time"))));
+        }
         scenario_.uses.push_back(std::move(use));
         return {};
     }
@@ -407,9 +418,9 @@ private:
         Block block;
         block.place = place;
         if (word == "at") {
-            block.trigger = At{TRY(line.take_duration())};
+            block.trigger = TRY(take_time<At>(line));
         } else if (word == "after") {
-            block.trigger = After{TRY(line.take_duration())};
+            block.trigger = TRY(take_time<After>(line));
         } else {
             block.trigger = TRY(read_when(line));
         }

@@ -125,6 +125,71 @@ TEST(LaboratoryTest, ARuleThatElectsNobodyFails) {
     EXPECT_THAT(story.steps.back().text, HasSubstr("c1 refuses c3; Raft would agree."));
 }
 
+TEST(LaboratoryTest, AnyMajorityOfTheVotersMustElect) {
+    LabBench bench({.grant_vote = [](const Vote& vote) {
+        return vote.raft_answer && vote.candidate.id == 1;
+    }});
+
+    const Story story = bench.search({.depth = 1});
+
+    EXPECT_EQ(story.finding.value().property, &property::eventual_leader);
+    EXPECT_THAT(story.steps.back().text, HasSubstr("Only c2 and c3"));
+}
+
+TEST(LaboratoryTest, ARuleThatWaitsForAllBrokersFails) {
+    LabBench bench({.choose_leader = [](const Election& election) {
+        const bool are_all_alive = std::ranges::all_of(election.replicas, &Replica::is_alive);
+        return are_all_alive ? election.kafka_choice : nobody;
+    }});
+
+    EXPECT_EQ(bench.search({.depth = 1}).finding.value().property, &property::partitions_available);
+}
+
+// A voter supports no other candidate for this long after it has granted a vote.
+template <int lease_ms>
+bool with_lease(const Vote& vote, RuleState& state) {
+    std::int64_t& holder = state.memory[0];
+    std::int64_t& ends_ms = state.memory[1];
+    if (!vote.raft_answer || (holder != vote.candidate.id && state.now_ms < ends_ms)) return false;
+    holder = vote.candidate.id;
+    ends_ms = state.now_ms + lease_ms;
+    return true;
+}
+
+template <int wait_ms>
+int after_a_wait(const Election& election, RuleState& state) {
+    if (state.memory[0] == 0) state.memory[0] = state.now_ms;
+    if (state.now_ms - state.memory[0] < wait_ms) return nobody;
+    state.memory[0] = 0;
+    return election.kafka_choice;
+}
+
+TEST(LaboratoryTest, ARuleWithAClockMayWaitButNotLongerThanAMinute) {
+    const auto finding_of = [](const Experiment& experiment) -> std::string_view {
+        LabBench bench(experiment);
+        const Story story = bench.search({.depth = 2, .runs = 20});
+        EXPECT_TRUE(bench.laboratory.referee().is_consistent());
+        EXPECT_GT(bench.probe.coverage.deviations, 0U);
+        return story.finding ? story.finding->property->name : "";
+    };
+
+    EXPECT_EQ(finding_of({.grant_vote = with_lease<5'000>}), "");
+    EXPECT_EQ(finding_of({.grant_vote = with_lease<500'000>}), "eventual-leader");
+    EXPECT_EQ(finding_of({.choose_leader = after_a_wait<5'000>}), "");
+    EXPECT_EQ(finding_of({.choose_leader = after_a_wait<500'000>}), "partitions-available");
+}
+
+TEST(LaboratoryTest, ARuleThatNeedsOneRackFails) {
+    const auto in_first_rack = [](const Vote& vote) {
+        return vote.raft_answer && vote.candidate.rack == 1;
+    };
+    LabBench one_rack({.grant_vote = in_first_rack, .racks = {1, 1, 1}});
+    LabBench two_racks({.grant_vote = in_first_rack, .racks = {1, 1, 2}});
+
+    EXPECT_FALSE(one_rack.search({.depth = 2}).finding);
+    EXPECT_EQ(two_racks.search({.depth = 3}).finding.value().property, &property::eventual_leader);
+}
+
 TEST(LaboratoryTest, AChoiceThatIsNoLiveReplicaNeverReachesTheController) {
     LabBench dead({.choose_leader = [](const Election&) { return 1; }});
     LabBench index({.choose_leader = [](const Election&) { return 0; }});
@@ -184,7 +249,7 @@ TEST(LaboratoryTest, RapidCheckFindsTheCounterExample) {
 // can follow. Returns the number of such comparisons.
 int compare_equal_fingerprints(const Experiment& experiment) {
     LabBench bench(experiment);
-    const std::vector<Step> steps = all_steps(arena_of(experiment), {});
+    const std::vector<Step> steps = all_steps(experiment, {});
     const auto successors = [&](const Trial& trial) {
         std::vector<std::uint64_t> fingerprints;
         for (const Step& step : steps) {
@@ -225,7 +290,7 @@ TEST(LaboratoryTest, TheRuleIsGivenTheEpochInWhichTheWinnerLeads) {
     for (const Experiment& experiment :
          {Experiment{.choose_leader = like_kafka}, Experiment{.grant_vote = like_raft}}) {
         LabBench bench(experiment);
-        const std::vector<Step> steps = all_steps(arena_of(experiment), {});
+        const std::vector<Step> steps = all_steps(experiment, {});
         Trial trial = bench.laboratory.start();
         int election_count = 0;
         for (std::uint64_t tries = 0; tries < 1'000; ++tries) {

@@ -1,5 +1,6 @@
 """`glasslog sim explore`, `report` and `shrink`, as docs/explanation/simulation.md and
 docs/how-to/search-for-failures.md describe them."""
+import json
 import os
 import re
 import shutil
@@ -56,19 +57,22 @@ def test_parts_merge_to_the_whole_also_after_an_interruption(terminal, tmp_path)
     explore_part(terminal, 2)
     [results] = tmp_path.glob("part2/*.jsonl")
     os.truncate(results, results.stat().st_size - 10)
-    assert "11 runs" in terminal("sim report part1 part2", code=1)
+    report = terminal("sim report part1 part2 --shrink-seconds 0", code=1)
+    assert "11 runs" in report and "part 2/2 lacks runs" in report
 
     assert "part2 has 5 earlier runs" in explore_part(terminal, 2)
 
     rows = [row for path in tmp_path.glob("part2/*.jsonl") for row in path.read_text().splitlines()]
     assert sum("seed" in row for row in rows) == 7, "the resumed part must run only one seed"
-    assert terminal.stdout("sim report part1 part2 part1 --json", code=None) == whole
+    merged = json.loads(terminal.stdout("sim report part1 part2 part1 --json", code=None))
+    assert all(failure.pop("file") for failure in merged["failures"])
+    assert merged == json.loads(whole)
 
 
 @pytest.mark.usefixtures("scenario")
 def test_a_report_detects_missing_parts_and_diverged_runs(terminal, tmp_path):
     explore_part(terminal, 1)
-    assert "only 1 of 2 parts have results" in terminal("sim report part1", code=1)
+    assert "part 2/2 lacks runs, first of seed 2" in terminal("sim report part1 --shrink-seconds 0", code=1)
 
     [results] = shutil.copytree(tmp_path / "part1", tmp_path / "all/part1").glob("*.jsonl")
     (tmp_path / "all/other").mkdir()
@@ -79,13 +83,98 @@ def test_a_report_detects_missing_parts_and_diverged_runs(terminal, tmp_path):
 
 @pytest.mark.usefixtures("scenario")
 def test_the_printed_command_shrinks_the_failure(terminal):
-    explore_part(terminal, 1)
-    explore_part(terminal, 2)
-    report = terminal("sim report part1 part2", code=1)
+    report = terminal("sim explore scenarios --seeds 12", code=1)
     shrink = re.search("^  shrink it: glasslog (.*)", report, re.M).group(1)
 
     assert "nothing more can be removed" in terminal(f"{shrink} --out small.scenario")
     assert "acked-records-kept violated" in terminal("sim run small.scenario", code=1)
+
+
+@pytest.mark.usefixtures("scenario")
+def test_a_report_shrinks_each_failure_once(terminal):
+    explore_part(terminal, 1)
+    explore_part(terminal, 2)
+
+    first, second = (terminal("sim report part1 part2", code=1) for _ in range(2))
+
+    assert "shrinking" in first and "shrinking" not in second
+    run = re.search("^  run it: glasslog (.*)", second, re.M).group(1)
+    assert "acked-records-kept violated" in terminal(run, code=1)
+
+
+def test_a_report_does_not_shrink_a_scenario_that_has_changed(terminal, scenario):
+    explore_part(terminal, 1)
+    append(scenario, "change p1 acks=all")
+
+    assert "its file has changed since the search" in terminal("sim report part1", code=1)
+
+
+def fill(terminal, report):
+    for command in re.findall("^    fill it: glasslog (.*)", report, re.M):
+        terminal(command, code=None)
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("search", ["--seeds 3..5", "--strategy exhaustive --seeds 12"])
+def test_the_commands_of_a_report_fill_its_gaps(terminal, tmp_path, search):
+    (tmp_path / "two of them").mkdir()
+    for name in ("t", "u"):
+        (tmp_path / f"two of them/{name}.scenario").write_text(
+            CALM.replace("sometimes recovery", f"topic {name}2"))
+    terminal(f"sim explore 'two of them' {search} --part 1/3 --out results", code=None)
+    [results] = tmp_path.glob("results/*.jsonl")
+    results.write_text(results.read_text().splitlines(keepends=True)[0])
+
+    report = terminal("sim report results", code=4)
+    fill(terminal, report)
+
+    assert report.count("incomplete") == 3
+    whole = terminal.stdout(f"sim explore 'two of them' {search} --json", code=None)
+    assert json.loads(terminal.stdout("sim report results --json", code=None)) == json.loads(whole)
+
+
+@pytest.mark.quick
+def test_the_results_of_an_earlier_build_hide_no_gap(terminal, tmp_path):
+    (tmp_path / "calm.scenario").write_text(CALM.replace("sometimes recovery", ""))
+    terminal("sim explore calm.scenario --seeds 2 --out results")
+    [results] = tmp_path.glob("results/*.jsonl")
+    lines = results.read_text().splitlines(keepends=True)
+
+    earlier = "".join(lines).replace('"build":"', '"build":"0').replace('"at_ms":1', '"at_ms":')
+    results.write_text(re.sub('"at_ms":0+', '"at_ms":', earlier) + lines[0])
+
+    assert "the search lacks runs" in terminal("sim report results", code=4)
+
+
+@pytest.mark.quick
+def test_parts_of_two_versions_of_a_scenario_do_not_add_up(terminal, tmp_path):
+    for number in (1, 2):
+        (tmp_path / "calm.scenario").write_text(f"cluster brokers 1\nend at {number}s\n")
+        terminal(f"sim explore calm.scenario --seeds 2 --part {number}/2 --out results")
+
+    fill(terminal, terminal("sim report results", code=4))
+
+    assert "edited scenarios" in terminal("sim report results")
+
+
+@pytest.mark.quick
+def test_a_result_cannot_put_a_command_into_the_report(terminal, tmp_path):
+    (tmp_path / "calm.scenario").write_text("cluster brokers 1\nend at 1s\n")
+    terminal("sim explore calm.scenario --seeds 2 --part 1/2 --out results")
+    [results] = tmp_path.glob("results/*.jsonl")
+    results.write_text(results.read_text().replace("calm.scenario", "x; echo y"))
+
+    assert "sim explore 'x; echo y' --seeds" in terminal("sim report results", code=4)
+
+
+@pytest.mark.quick
+def test_a_search_for_some_minutes_draws_new_seeds(terminal, tmp_path):
+    (tmp_path / "calm.scenario").write_text(CALM)
+
+    starts = {re.search("the seeds begin at (.*)", terminal("sim explore calm.scenario --minutes 0.001", code=None))[1]
+              for _ in range(3)}
+
+    assert len(starts) > 1
 
 
 def test_the_results_of_a_changed_scenario_are_not_reused(terminal, scenario):

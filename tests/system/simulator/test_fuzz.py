@@ -52,6 +52,16 @@ def test_a_planted_mistake_ends_as_a_small_scenario_that_fails(terminal, tmp_pat
     assert (tmp_path / failure["file"]).read_text().count("=") < whole.count("=") / 2
 
 
+def test_the_report_shrinks_what_the_parts_have_found(terminal, tmp_path):
+    terminal("sim fuzz --mistake assign-before-revocation --focus consumer-groups --first-failure --part 1/2 --out r",
+             code=1)
+    assert not list(tmp_path.glob("r/*.scenario"))
+
+    failure = summary(terminal, "sim report r --shrink-seconds 5", code=1)["failures"][0]
+
+    assert failure["name"] in terminal("sim run", failure["file"], code=1)
+
+
 @pytest.mark.quick
 def test_invalid_arguments_are_rejected(terminal):
     assert "did you mean 'tiers'" in terminal("sim fuzz --focus tier", code=2)

@@ -17,7 +17,7 @@ VERDICTS = {
     "any-live-replica": ("leader-completeness", 4),
     "longest-log": ("leader-completeness", 5),
     "newest-of-a-majority": ("leader-completeness", 6),
-    "in-sync-only": ("partitions-available", 6),
+    "in-sync-only": ("partitions-available", 5),
     "last-leader": ("leader-completeness", 5),
     "kafka": None,
     "own-property": ("leader-never-behind", 3),
@@ -39,7 +39,7 @@ def with_search(body):
 
 @pytest.mark.quick
 def test_every_example_is_tested():
-    assert {path.stem for path in EXAMPLES.glob("*.cpp")} == {*VERDICTS, "with-rapidcheck"}
+    assert {path.stem for path in EXAMPLES.glob("*.cpp")} == {*VERDICTS, "with-rapidcheck", "priorities"}
 
 
 @pytest.mark.parametrize("name", VERDICTS)
@@ -58,6 +58,78 @@ def test_an_example_has_its_verdict(terminal, name):
     else:
         assert report["exhaustive_depth"] >= 4 and report["random_runs"] == 200
         assert report["answers"] > 0 and report["deviations"] == 0
+
+
+@pytest.mark.quick
+def test_a_rule_with_priorities_holds_and_delays_the_other_rack_in_a_scenario(terminal, tmp_path):
+    terminal("sim lab --depth 2 --runs 50", EXAMPLES / "priorities.cpp")
+    scenario = (EXAMPLES / "priorities.scenario").read_text()
+    rule = (EXAMPLES / "priorities.cpp").read_text()
+    (tmp_path / "priorities.cpp").write_text(rule.replace("{1, 2, 2}", "{1, 1, 2}"))
+    (tmp_path / "two-preferred.scenario").write_text(scenario)
+
+    def times(path):
+        reports = terminal.stdout("sim run --seeds 4 --json", path).splitlines()
+        return [json.loads(report)["measures"][0]["time_ns"] / 1e9 for report in reports]
+
+    assert max(times("two-preferred.scenario")) < 3 < min(times(EXAMPLES / "priorities.scenario"))
+
+
+@pytest.fixture
+def ruled(tmp_path):
+    """A scenario in which the leader crashes, and the last live replica takes over after two seconds."""
+    (tmp_path / "my rules").mkdir()
+    (tmp_path / "my rules/last.cpp").write_text(HEAD + """
+        int rule(const Election& election, RuleState& state) {
+            if (state.memory[0] == 0) state.memory[0] = state.now_ms;
+            if (state.now_ms - state.memory[0] < 2000) return nobody;
+            state.memory[0] = 0;
+            int last = nobody;
+            for (auto& r : election.replicas) if (r.is_alive && r.log_end > 0) last = r.id;
+            return last;
+        }
+        const Experiment my_experiment{.choose_leader = rule};""")
+    (tmp_path / "my rules/ruled.scenario").write_text("""
+cluster brokers 3 controllers 1 broker.heartbeat.interval.ms=200
+topic t replicas 3
+load p produce t rate 5/s
+use election-rule last.cpp
+at 1s reassign t-0 to b1 b2 b3
+at 2s let L = leader(t-0)
+      crash L
+at 3500ms check leader(t-0) == none
+at 6s check leader(t-0) in {b2, b3} and leader(t-0) > follower(t-0)
+end at 7s
+""")
+    return tmp_path / "my rules/ruled.scenario"
+
+
+@pytest.mark.quick
+def test_the_controller_of_a_scenario_asks_a_waiting_rule_again(terminal, ruled):
+    terminal("sim run --seeds 3", ruled)
+
+
+def test_a_rule_that_cannot_run_or_is_never_asked_does_not_pass(terminal, ruled):
+    assert "cannot run in this cluster" in terminal("sim run --set coordination=kraft,zookeeper", ruled, code=2)
+
+    ruled.write_text("cluster brokers 1\nuse election-rule last.cpp\nend at 1s\n")
+
+    assert "the election rule is asked" in terminal("sim run --seeds 1", ruled, code=4)
+
+
+def test_a_received_trace_runs_its_rule_only_on_request(terminal, ruled):
+    terminal("sim run --trace run.trace", ruled)
+
+    assert "would run code" in terminal("sim replay run.trace", code=2)
+    assert "equals the recording" in terminal("sim replay run.trace --allow-guests")
+
+
+def test_a_shrunk_scenario_finds_its_rule(terminal, ruled):
+    ruled.write_text(ruled.read_text() + "expect running(b1) == 0\n")
+
+    terminal("sim shrink --out small.scenario", ruled)
+
+    assert "violated" in terminal("sim run small.scenario", code=1)
 
 
 def test_the_default_search_finds_a_rare_loss(terminal, tmp_path):
