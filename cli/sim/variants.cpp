@@ -23,7 +23,7 @@ struct Assignment {
 };
 
 // Changes the load itself, because no word that is appended to its line could undo `idempotent`, or
-// replace its protocol. Returns false if the key is none of those that a `set` step knows.
+// replace its protocol. Returns false if a `set` step does not know the key.
 Expected<bool, InputError> set_in_load(sim::LoadSpec& load, const Assignment& one) {
     auto* const member = std::get_if<sim::MemberLoad>(&load.work);
     if (member != nullptr && one.key == "protocol") {

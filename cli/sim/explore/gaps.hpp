@@ -34,7 +34,7 @@ private:
     };
 
     struct Search {
-        Request request;                                   // of the part that has begun last
+        Request request;                                   // with the time of the last start
         std::map<std::uint64_t, std::string> directories;  // by the number of a part
         std::uint64_t result_count = 0;
     };

@@ -53,12 +53,12 @@ struct FuzzOptions {
 
 // What a search was asked for, with all its parts. Results of version 1.0 have an empty one.
 struct Request {
-    std::string path;  // of the explored scenarios; empty for generated ones
+    std::string path;  // the explored scenarios; empty for generated ones
     FuzzOptions fuzz;
     std::vector<std::string> scenario_hashes;
     std::optional<sim::Strategy> strategy;  // empty for generated scenarios
     std::uint64_t first_seed = 1;
-    std::uint64_t seed_count = 0;  // of --seeds; 0 without that option
+    std::uint64_t seed_count = 0;  // 0 without --seeds
     std::string minutes;
     std::uint64_t run_count = 0;  // 0: as many as the time allows
     std::int64_t at_ms = 0;       // when this process has begun it, since 1970
