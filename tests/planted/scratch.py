@@ -3,7 +3,6 @@ import contextlib
 import fcntl
 import json
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -44,10 +43,11 @@ class Scratch:
     def close(self):
         self.lock.close()
 
-    def copy_from(self, root):
+    def copy_from(self, root, changed=None):
         """Also removes the mutant of a run that was killed. A copied file gets a new time, so that
-        its object is rebuilt."""
-        names = source_files(root)
+        its object is rebuilt. `changed` has other contents for some names."""
+        changed = changed or {}
+        names = source_files(root) | changed.keys()
         for folder, inner, files in os.walk(self.folder):
             if Path(folder) == self.folder:
                 inner.remove("build")
@@ -56,9 +56,11 @@ class Scratch:
                     path.unlink()
         for name in names:
             copy = self.folder / name
-            if not copy.exists() or copy.read_bytes() != (root / name).read_bytes():
+            contents = changed.get(name) or (root / name).read_bytes()
+            if not copy.exists() or copy.read_bytes() != contents:
                 copy.parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(root / name, copy)
+                copy.write_bytes(contents)
+                copy.chmod(0o755 if os.access(root / name, os.X_OK) else 0o644)
 
     def configure(self, batch):
         """Small objects, and linking without debug information, make each mutant several times faster."""
