@@ -70,7 +70,7 @@ void Tally::add_run(Tally run, std::uint64_t seed) {
 std::string Tally::text(sim::Detail detail) const {
     std::string text = sim::properties_text(properties, detail) + sim::chaos_text(chaos);
     if (runs_without_promises > 0) {
-        text += fmt::format("  runs in which lost metadata has ended most promises: {}\n",
+        text += fmt::format("  wild runs, which have left Kafka's promises: {}\n",
                             runs_without_promises);
     }
     return text;

@@ -575,7 +575,10 @@ void Replica::leader_range(const LeaderRange& event) {
 
 // A Fetch of a follower can also commit records and change the ISR.
 FetchReply Replica::fetch(const Fetch& event) {
-    if (!event.reader.is_follower() && !event.reader.is_tool() && is_outdated())
+    // A follower on a stalled disk gets no more records. A consumer that sends no leader epoch
+    // would go on asking its former leader, and never get an error that leads it to the new one.
+    const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
+    if (is_consumer && (is_outdated() || (!is_leader() && disk_refusal(DiskWriter::follower, 0))))
         return {.error = WireError::not_leader_or_follower};
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
     Fetch informed = event;

@@ -2,7 +2,6 @@
 
 #include "sim/checkers/basic_checks.hpp"
 #include "sim/checkers/guests/guest_checks.hpp"
-#include "sim/checkers/liveness_checks.hpp"
 #include "sim/checkers/promises/retention_checks.hpp"
 #include "sim/checkers/servers/server_checks.hpp"
 #include "sim/checkers/storage_checks.hpp"
@@ -32,9 +31,8 @@ Checkers::Checkers(Context context) : context_(std::move(context)) {
                                !scenario.blocks.empty() || !scenario.expects.empty() ||
                                has_guests(scenario);
     promises = make<PromiseModel>(cluster, history, reads_records);
-    expectations.on_unexcused([this](const Property& property) {
-        promises->see_violation(property);
-        return excuse_for(promises->excuse(property));
+    expectations.on_unexcused([&promised = history.promises()](const Property& property) {
+        return excuse_for(promised.why_not_promised(property));
     });
     if (expectations.checks_any(storage_subject))
         damage = make<DamageChecks>(cluster, *promises, report);
@@ -74,7 +72,8 @@ void Checkers::start_timers() {
     const auto& [scenario, cluster, history, conditions, expectations, on_operation] = context_;
     const bool has_controller = quorum != nullptr || scenario.is_zookeeper_mode;
     if (has_controller && expectations.checks_any(availability_subject))
-        make<LivenessChecks>(scenario, cluster, conditions, zookeeper, expectations.reporter());
+        liveness =
+            make<LivenessChecks>(scenario, cluster, conditions, zookeeper, expectations.reporter());
 }
 
 void Checkers::see(NodeId node, const trace::AnyKind& kind) {

@@ -5,6 +5,7 @@
 #include "sim/checkers/access_checks.hpp"
 #include "sim/checkers/group_checks.hpp"
 #include "sim/checkers/history_check.hpp"
+#include "sim/checkers/liveness_checks.hpp"
 #include "sim/checkers/promises/damage_checks.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 #include "sim/checkers/quorum_checks.hpp"
@@ -58,6 +59,7 @@ public:
     ReplicaChecks* replicas = nullptr;
     TransactionChecks* transactions = nullptr;
     GroupChecks* groups = nullptr;
+    LivenessChecks* liveness = nullptr;
     HistoryChecks* anomalies = nullptr;
 
 private:

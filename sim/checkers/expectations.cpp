@@ -308,7 +308,7 @@ PropertyResult Expectations::result_of(const Property& property, const Record& r
     return result(Standing::never_exercised);
 }
 
-std::string Expectations::summary(const std::string& limit) const {
+std::string Expectations::summary(const std::string& limit, bool is_grave) const {
     std::string out;
     for (const Always& always : scenario_.always)
         out += (out.empty() ? "" : ", ") +
@@ -320,13 +320,16 @@ std::string Expectations::summary(const std::string& limit) const {
                            met,
                            met == 1 ? "" : "s");
     }
-    if (!limit.empty()) out += (out.empty() ? "" : ", but ") + limit;
+    if (is_grave) out += (out.empty() ? "" : ", but ") + limit;
     if (out.empty()) {
         out = "no promise was broken";
         const std::vector<PropertyResult> all = results();
         const auto allowed = std::ranges::find(all, Standing::allowed, &PropertyResult::standing);
-        if (allowed != all.end())
+        if (allowed != all.end()) {
             out += fmt::format(", but {}, as Kafka allows", allowed->property->violated);
+        } else if (!limit.empty()) {
+            out += ", but " + limit;
+        }
     }
     for (const Waiver& waiver : scenario_.waivers)
         out += fmt::format("; {} is waived: {}", waiver.name, waiver.reason);

@@ -96,8 +96,9 @@ public:
     std::vector<PropertyResult> results() const;
 
     // The verdict of a run without problems: what the scenario names, and what it waives.
-    // `limit` says when and why the promises have ended; it is empty if they have not.
-    std::string summary(const std::string& limit) const;
+    // `limit` says when and why the promises have ended; it is empty if they have not. Unless it is
+    // grave, it stands only in a verdict that has nothing else to say.
+    std::string summary(const std::string& limit, bool is_grave) const;
 
 private:
     // What has happened to one property.

@@ -31,13 +31,10 @@ void GroupChecks::note(const Property& property,
     report_(property, evidence);
 }
 
-// A coordinator that has lost records can return to former members and generations.
-void GroupChecks::note_of_coordinator(const Property& property,
-                                      const std::string& group,
-                                      const std::optional<std::string>& text) const {
-    if (!text) return report_.compared(property);
-    const auto loss = promises_.damage(groups_.groups().at(group).offsets_partition);
-    note(property, group, with_excuse(text, excuse_for(loss)));
+void GroupChecks::note(const Property& property,
+                       const std::string& group,
+                       const std::optional<std::string>& text) const {
+    note(property, group, with_excuse(text, ""));
 }
 
 // --- during the run -----------------------------------------------------------------------------
@@ -48,16 +45,12 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
         [&](const trace::kinds::GroupChanged& e) {
             const CoordinatorView& view = groups_.view_at(node, e.group);
             if (view.generation == 0) return;
-            note_of_coordinator(property::generation_monotonic,
-                                e.group,
-                                generation_monotonic(view, e));
+            note(property::generation_monotonic, e.group, generation_monotonic(view, e));
         },
         [&](const trace::kinds::MemberAssigned& e) {
             const CoordinatorView& view = groups_.view_at(node, e.group);
             if (!view.members.contains(e.member)) return;
-            note_of_coordinator(property::generation_monotonic,
-                                e.group,
-                                generation_monotonic(view, e));
+            note(property::generation_monotonic, e.group, generation_monotonic(view, e));
         },
         [&](const trace::kinds::OffsetCommitted& e) {
             if (!e.member.empty()) see_commit(node, e);
@@ -70,7 +63,7 @@ void GroupChecks::see(NodeId node, const trace::AnyKind& kind) {
 
 void GroupChecks::see_commit(NodeId node, const trace::kinds::OffsetCommitted& commit) const {
     const CoordinatorView& view = groups_.view_at(node, commit.group);
-    note_of_coordinator(property::commit_fenced, commit.group, commit_fenced(view, commit));
+    note(property::commit_fenced, commit.group, commit_fenced(view, commit));
     const std::string name = partition_text(commit);
     const GroupRecord& group = groups_.groups().at(commit.group);
     if (!group.partitions.contains(name)) return;
@@ -96,7 +89,7 @@ void GroupChecks::check_offset(const std::string& id,
     const bool has_transactions = group.has(&ApplicationView::writes);
     if (own.acknowledged == own.first_of_topic || (own.has_mixed_topics && has_transactions))
         return;
-    std::optional<Evidence> lost = offset_survives(group, partition, promises_);
+    std::optional<Evidence> lost = offset_survives(group, partition);
     if (lost && lost->excuse.empty() && has_transactions) lost->excuse = obstacle;
     note(property::offsets_survive_failover, id, std::move(lost));
 }
@@ -130,32 +123,31 @@ void GroupChecks::see_deletion(NodeId node, const trace::kinds::OffsetCommitted&
             ? groups_.brokers().group_limits(node, deletion.group).offsets_retention
             : Duration();
     auto evidence = offset_has_expired(view, partition->second, retention, promises_.now());
-    if (evidence) evidence->excuse = excuse_for(promises_.damage(group.offsets_partition));
     note(property::offsets_survive_failover, deletion.group, std::move(evidence));
 }
 
 void GroupChecks::see_change(NodeId node, const trace::kinds::PartitionsChanged& change) const {
     const GroupRecord& group = groups_.groups().at(change.group);
     if (change.change == trace::AssignmentChange::lost && group.applications.at(node).is_static) {
-        note_of_coordinator(property::offsets_survive_failover,
-                            change.group,
-                            static_member_survives(group, change.member));
+        note(property::offsets_survive_failover,
+             change.group,
+             static_member_survives(group, change.member));
     }
     const bool is_active = change.change == trace::AssignmentChange::assigned;
     if (!is_active && change.change != trace::AssignmentChange::standby) return;
     for (const std::string& name : change.partitions.items()) {
         if (group.is_streams) {
-            note_of_coordinator(property::one_copy_per_process,
-                                change.group,
-                                one_copy_per_process(group, node, change, name));
+            note(property::one_copy_per_process,
+                 change.group,
+                 one_copy_per_process(group, node, change, name));
         }
         // The consumer protocol assigns by topic id, so the former topic has its own owners.
         const bool has_two_topics =
             !group.is_streams && !group.newest().is_classic && has_mixed_topics(group, name);
         if (!is_active || group.applications.size() < 2 || has_two_topics) continue;
         const auto second = single_owner(group, node, change.member, name);
-        note_of_coordinator(property::single_owner, change.group, second);
-        if (group.is_streams) note_of_coordinator(property::one_active_task, change.group, second);
+        note(property::single_owner, change.group, second);
+        if (group.is_streams) note(property::one_active_task, change.group, second);
     }
 }
 
@@ -170,7 +162,7 @@ void GroupChecks::see_first_record(NodeId node, const trace::kinds::ReadingResum
 void GroupChecks::see_record(const trace::kinds::RecordProcessed& record) const {
     const GroupRecord& group = groups_.groups().at(record.group);
     if (has_mixed_topics(group, partition_text(record))) return;
-    note(property::at_most_once, record.group, at_most_once(group, record, promises_));
+    note(property::at_most_once, record.group, at_most_once(group, record));
 }
 
 // --- at the end ---------------------------------------------------------------------------------

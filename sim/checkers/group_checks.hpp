@@ -49,10 +49,9 @@ private:
               const std::string& group,
               std::optional<Evidence> evidence) const;
 
-    // Works like note(), for a property that holds only while the coordinator's log loses nothing.
-    void note_of_coordinator(const Property& property,
-                             const std::string& group,
-                             const std::optional<std::string>& text) const;
+    void note(const Property& property,
+              const std::string& group,
+              const std::optional<std::string>& text) const;
 
     const ConditionEvaluator& conditions_;
     const GroupHistory& groups_;

@@ -63,34 +63,22 @@ public:
     // Says why Kafka allows the anomaly. It must be called for all of them, in their order.
     std::string excuse_of(const jepsen::Anomaly& anomaly) {
         using enum jepsen::AnomalyKind;
-        if (jepsen::is_cycle(anomaly.kind)) return {};
-        if (anomaly.kind == never_sent) {
-            const std::string& topic = partitions_.at(std::size_t(anomaly.key)).topic;
-            const bool is_forged = history_.promises().of_topic(topic).has_forged_records;
-            return is_forged ? excuse_for(LossReason::meddling) : "";
-        }
+        if (jepsen::is_cycle(anomaly.kind) || anomaly.kind == never_sent) return {};
         if (anomaly.kind == aborted_read || anomaly.kind == precommitted_read)
             return excuse_of_record(anomaly.value, why_not_atomic);
-        const auto damage = history_.promises().damage(partitions_.at(std::size_t(anomaly.key)));
         if (has_started_over(anomaly)) return excuse_for(LossReason::topic_deleted);
         // A record with two places, or with one that it has lost, confuses the order of its key.
         // The checker reports such records before it compares that order.
         if (anomaly.kind >= int_poll_skip) {
-            const std::string excuse = damage ? excuse_for(damage) : disturbed_[anomaly.key];
+            const std::string excuse = disturbed_[anomaly.key];
             return excuse.empty() ? excuse_of_skip(anomaly) : excuse;
         }
         std::string excuse = anomaly.kind == duplicate ? excuse_of_duplicate(anomaly)
                                                        : excuse_of_record(anomaly.value);
-        // After a loss, the polls that have passed this offset may have read the former log.
-        const bool may_be_delayed =
-            anomaly.kind == unseen || (anomaly.kind == lost_write && damage);
-        if (excuse.empty() && may_be_delayed && is_behind_open_transaction(anomaly))
+        if (excuse.empty() && anomaly.kind == unseen && is_behind_open_transaction(anomaly))
             excuse = history_.transactions().obstacle();
         if (excuse.empty() && anomaly.kind == inconsistent_offsets)
             excuse = excuse_of_record(anomaly.other);
-        const bool is_about_offsets =
-            anomaly.kind == duplicate || anomaly.kind == inconsistent_offsets;
-        if (excuse.empty() && is_about_offsets) excuse = excuse_for(damage);
         if (!excuse.empty()) disturbed_[anomaly.key] = excuse;
         return excuse;
     }

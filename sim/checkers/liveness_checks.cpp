@@ -60,6 +60,23 @@ bool is_command(const trace::kinds::MessageSent& message) {
             key == protocol::UpdateMetadataRequest::key);
 }
 
+// Returns the links between servers that the fault cuts. A Topology has one link for each pair of
+// nodes, so it cannot tell the two roles of a combined node apart.
+std::optional<std::vector<Cut>> links_of(const CutOff& cut,
+                                         const Scenario& scenario,
+                                         World& world) {
+    if (std::ranges::find_first_of(scenario.brokers, scenario.controllers) !=
+        scenario.brokers.end())
+        return std::nullopt;
+    std::vector<Cut> links;
+    for (const std::string& name : all_server_names(scenario)) {
+        const bool is_broker = std::ranges::count(scenario.brokers, name) > 0;
+        if (cut.peers == (is_broker ? PeerRole::brokers : PeerRole::controllers))
+            links.push_back({cut.node, *world.find_node(name)});
+    }
+    return links;
+}
+
 // The ISR stays, because its other members can still be elected.
 metadata::PartitionState without_followers(metadata::PartitionState state) {
     state.replicas = {state.leader};
@@ -163,7 +180,10 @@ void LivenessChecks::check() {
     std::map<Shortfall, Instant> earlier = std::exchange(since_, {});
     const Topology topology = present_topology();
     const std::size_t fault_count = world.faults().size();
-    if (topology != topology_ || fault_count != fault_count_) earlier.clear();
+    if (topology != topology_ || fault_count != fault_count_) {
+        earlier.clear();
+        changed_at_ = now;
+    }
     topology_ = topology;
     fault_count_ = fault_count;
     std::vector<Shortfall> found = shortfalls();
@@ -179,6 +199,17 @@ void LivenessChecks::check() {
                     fmt::format("{} (since {})", shortfall.text, since),
                     {.partition = shortfall.partition});
     }
+}
+
+void LivenessChecks::count(const Property& property, Duration patience) {
+    if (is_awaited_ || cluster_.world().now() - changed_at_ > patience) report_.compared(property);
+}
+
+bool LivenessChecks::has_recovered() {
+    is_awaited_ = true;
+    const bool has_all = shortfalls().empty();
+    is_awaited_ = false;
+    return has_all;
 }
 
 // Steps can give a server longer timeouts than the first broker had at the start.
@@ -202,6 +233,14 @@ Topology LivenessChecks::present_topology() {
     std::vector<FaultReport> faults = world.faults();
     for (const Cut& link : cluster_.security().meddled_links())
         faults.emplace_back().fault = link;
+    for (std::size_t at = 0; at < faults.size(); ++at) {
+        const auto* const cut = std::get_if<CutOff>(&faults[at].fault);
+        if (cut == nullptr || faults[at].is_healed) continue;
+        const auto links = links_of(*cut, scenario_, world);
+        faults[at].is_healed = links.has_value();
+        for (const Cut& link : links.value_or(std::vector<Cut>()))
+            faults.emplace_back().fault = link;
+    }
     return {std::move(live), faults};
 }
 
@@ -210,7 +249,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::shortfalls() {
     if (scenario_.is_zookeeper_mode) return shortfalls_with_ensemble();
     const auto controller = cluster_.controller();
     if (controller && is_linked_to_majority(*controller)) {
-        report_.compared(property::quorum_available);
+        count(property::quorum_available, patience_);
         const metadata::ImagePtr image = cluster_.metadata(*controller)->image();
         return partition_shortfalls(*controller, *image, *image);
     }
@@ -270,7 +309,7 @@ void LivenessChecks::add_stalls(std::vector<Shortfall>& found) {
             const metadata::PartitionState& state = topic->partitions[index];
             const bool has_majority = 2 * state.isr.size() > state.replicas.size();
             if (!has_majority || log.log_end <= 0) continue;
-            report_.compared(property::no_commit_stall);
+            count(property::no_commit_stall, config_.get(settings::replica_lag_time_max) / 2);
             if (std::max(log.high_watermark, log.log_start) >= log.log_end) continue;
             found.push_back(
                 {&property::no_commit_stall,
@@ -294,8 +333,7 @@ std::vector<LivenessChecks::Shortfall> LivenessChecks::partition_shortfalls(
             metadata::topic_value(layers, name, settings::min_insync_replicas);
         for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
             const PartitionIndex own(static_cast<std::int32_t>(index));
-            if (conditions_.history().promises().why_unavailable({name, own})) continue;
-            report_.compared(property::partitions_available);
+            count(property::partitions_available, patience_);
             const metadata::PartitionState& state = topic->partitions[index];
             const std::string partition = fmt::format("{}-{}", name, index);
             const PartitionValues log = conditions_.partition(partition);

@@ -2,7 +2,8 @@
 
 // LivenessChecks: the cluster must work as far as the present faults allow. The Topology determines
 // what is possible; a property is violated if the cluster has not achieved this after all its
-// timeouts, and the topology has not changed meanwhile.
+// timeouts, and the topology has not changed meanwhile. Only then does a look count as a
+// comparison.
 
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/conditions/condition_evaluator.hpp"
@@ -31,6 +32,10 @@ public:
 
     void see_event(const trace::Event& event) override;
 
+    // For the frozen phase, which keeps the topology for as long as this returns false. So a look
+    // that finds no shortfall counts, however early it is.
+    bool has_recovered();
+
 private:
     // What is possible, but not achieved.
     struct Shortfall {
@@ -51,6 +56,7 @@ private:
     };
 
     void check();
+    void count(const Property& property, Duration patience);
     bool is_overdue(Duration lasted);
     Topology present_topology();
     std::vector<Shortfall> shortfalls();
@@ -75,6 +81,8 @@ private:
     Duration patience_;      // the longest time that a recovery may take
     Topology topology_;
     std::size_t fault_count_ = 0;
+    Instant changed_at_;  // when one of these two has changed
+    bool is_awaited_ = false;
     std::map<Shortfall, Instant> since_;
     std::map<std::pair<NodeId, NodeId>, CommandLink> command_links_;  // by controller and broker
 };

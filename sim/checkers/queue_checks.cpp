@@ -77,8 +77,7 @@ ShareHistory::Letters QueueChecks::read_letters(const std::string& group,
     const TopicFate& fate = promises.of_topic(topic);
     ShareHistory::Letters letters{
         .are_complete = spec != nullptr && !fate.may_be_deleted && !fate.has_compacted,
-        .are_clocks_exact = conditions_.group_history().are_all_clocks_exact(),
-        .loss = promises.topic_damage(topic)};
+        .are_clocks_exact = conditions_.group_history().are_all_clocks_exact()};
     for (std::int32_t i = 0; spec != nullptr && i < spec->partitions; ++i) {
         const std::string name = TopicPartition{topic, PartitionIndex(i)}.text();
         const PartitionValues values = conditions_.partition(name);
@@ -108,8 +107,7 @@ void QueueChecks::conclude(const GroupObstacles& obstacles) const {
         if (!is_running_worker(load)) continue;
         const std::string& obstacle = obstacles.of(worker->group);
         std::optional<Evidence> backlog = backlog_of(load);
-        if (backlog)
-            backlog->excuse = obstacle.empty() ? excuse_for(shares.state_loss()) : obstacle;
+        if (backlog) backlog->excuse = obstacle;
         report_(property::queue_drains, backlog);
     }
     shares.conclude();

@@ -115,9 +115,6 @@ void QuorumChecks::look_at_image(NodeId node, const metadata::Image& image) {
 
 void QuorumChecks::conclude() {
     raft_.conclude();
-    // A voter that refuses its damaged log has an empty image, but has removed nothing.
-    const TopicPartition log{std::string(metadata_topic), PartitionIndex(0)};
-    if (history_.promises().of(log).outage) return;
     for (const std::string& name : cluster_.controllers()) {
         metadata::Service* const service = cluster_.metadata(*cluster_.world().find_node(name));
         if (service != nullptr) check_acked_topics(history_, name, *service->image(), report_);

@@ -2,7 +2,6 @@
 
 #include "core/metadata/image/image.hpp"
 #include "sim/properties/quorum.hpp"
-#include "sim/properties/server_files.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -219,19 +218,14 @@ bool RaftChecks::has_common_leader() {
 }
 
 void RaftChecks::conclude() {
-    const auto note = [this](const std::optional<std::string>& text) {
-        if (!text) return report_.compared(property::eventual_leader);
-        const TopicPartition log{std::string(metadata_topic), PartitionIndex(0)};
-        report_(property::eventual_leader,
-                Evidence{.text = *text, .excuse = excuse_for(promises_.of(log).outage)});
-    };
     for (const std::string& name : quorum_.voters) {
         const NodeId node = *world_.find_node(name);
         look(node);
-        if (quorum_.state_of(node) == nullptr && !has_damaged_pair(world_.disk(node)))
-            note(fmt::format("{} is not running although all faults are healed", name));
+        if (quorum_.state_of(node) == nullptr)
+            report_(property::eventual_leader,
+                    name + " is not running although all faults are healed");
     }
-    note(eventual_leader(views()));
+    report_(property::eventual_leader, eventual_leader(views()));
 }
 
 }  // namespace glasslog::sim

@@ -39,7 +39,7 @@ void ReplicaChecks::note(const Property& property,
     report_(property,
             Evidence{.text = partition.text + ": " + *text,
                      .affected = {.partition = partition.text},
-                     .excuse = excuse_for(reason ? reason : partition.fate.corruption)});
+                     .excuse = excuse_for(reason)});
 }
 
 void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
@@ -54,8 +54,7 @@ void ReplicaChecks::see(NodeId node, const trace::AnyKind& kind) {
             if (replica == nullptr) return;
             note(property::committed_records_same,
                  *partition,
-                 partition->committed.see_compacted(e.upto),
-                 partition->why_astray(*replica));
+                 partition->committed.see_compacted(e.upto));
         },
         [&](const kinds::LeaderChanged& e) {
             const auto found = find(e);
@@ -72,15 +71,14 @@ void ReplicaChecks::see_opened(PromiseModel::Found found, const kinds::LogOpened
     if (recovery.damage || recovery.committed_end == Offset(0)) return;
     note(property::committed_records_recovered,
          *found.partition,
-         committed_records_recovered(recovery.committed_end, opened),
-         found.partition->why_astray(*found.replica));
+         committed_records_recovered(recovery.committed_end, opened));
 }
 
 void ReplicaChecks::see_leader(const TrackedPartition& partition, const TrackedReplica& leader) {
     Checked& checked = checked_[partition.serial];
     const auto rival = checked.leaders.see(leader.broker, leader.log.leader_epoch);
     if (std::exchange(checked.has_had_leader, true))
-        note(property::one_leader_per_epoch, partition, rival, std::nullopt);
+        note(property::one_leader_per_epoch, partition, rival);
     const std::size_t known = std::exchange(checked.loss_count, partition.losses().size());
     for (const Loss& loss : partition.losses().subspan(known)) {
         if (loss.from == loss.to || partition.state.replicas.size() < 2) continue;
@@ -100,11 +98,8 @@ void ReplicaChecks::see_high_watermark(const TrackedPartition& partition,
     const Offset from = std::max(replica.previous_high_watermark, partition.fate.compacted_end);
     const auto difference = partition.committed.compare(log, from);
     // A leader's own batches are what is committed, so only those of a follower are a comparison.
-    if (difference || (!replica.leads() && log.high_watermark > from))
-        note(property::committed_records_same,
-             partition,
-             difference,
-             partition.why_astray(replica));
+    if (!replica.is_damaged() && (difference || (!replica.leads() && log.high_watermark > from)))
+        note(property::committed_records_same, partition, difference);
     if (replica.leads()) check_candidates(partition);
 }
 
@@ -114,11 +109,10 @@ void ReplicaChecks::see_consumed(const kinds::RecordConsumed& consumed) {
     if (found == model_.partitions().end()) return;
     const TrackedPartition& partition = found->second;
     const Offset end = consumed.from + consumed.count;
-    if (end > partition.committed.end() && partition.loss_up_to(end) != nullptr) return;
-    note(property::consumed_is_committed,
-         partition,
-         partition.committed.see_consumed(end),
-         std::nullopt);
+    const auto has_taken = [end](const Loss& loss) { return loss.from < end && end <= loss.to; };
+    if (end > partition.committed.end() && std::ranges::any_of(partition.fate.losses, has_taken))
+        return;
+    note(property::consumed_is_committed, partition, partition.committed.see_consumed(end));
 }
 
 // The event is emitted in the middle of the node's code.
@@ -141,7 +135,9 @@ void ReplicaChecks::check_candidates(const TrackedPartition& partition) {
     for (const NodeId node : partition.guardians) {
         const TrackedReplica* const replica = open_replica(partition, node);
         const metadata::Broker* const broker = model_.image()->find_broker(node);
-        if (replica == nullptr || replica->damage == LossReason::clone || broker == nullptr ||
+        if (replica == nullptr || replica->is_damaged() ||
+            (replica->shortage && replica->shortage->reason == LossReason::clone) ||
+            cluster_.has_running_copy(cluster_.world().name_of(node)) || broker == nullptr ||
             broker->is_fenced || !has_role(cluster_.zookeeper_mode(node), partition.name))
             continue;
         check_candidate(partition, *replica);
@@ -161,14 +157,12 @@ void ReplicaChecks::check_candidate(const TrackedPartition& partition,
     if (!lack) complete.end = partition.committed.end();
     if (!lack && replica.leads()) return;
     // The loss of the only replica is no mistake of an election.
-    const auto reason = partition.why_incomplete(replica);
-    if (lack && reason && partition.state.replicas.size() < 2) return;
+    if (lack && replica.shortage && partition.state.replicas.size() < 2) return;
     // In ZooKeeper mode the last member stays in the ISR while the logs are compared.
-    if (lack && reason && partition.is_zookeeper_mode && partition.state.leader == no_node) return;
-    note(property::leader_candidate_complete,
-         partition,
-         lack,
-         reason ? reason : partition.why_astray(replica));
+    if (lack && replica.shortage && partition.is_zookeeper_mode &&
+        partition.state.leader == no_node)
+        return;
+    note(property::leader_candidate_complete, partition, lack, partition.exposure);
 }
 
 bool ReplicaChecks::are_equal(const std::string& name) const {
@@ -197,7 +191,7 @@ void ReplicaChecks::conclude() {
         if (leader->log.high_watermark < leader->log.end) end = leader->log.high_watermark;
         for (const NodeId node : metadata::without(partition.state.isr, {leader->machine})) {
             const TrackedReplica* const follower = open_replica(partition, node);
-            if (follower == nullptr) continue;
+            if (follower == nullptr || follower->is_damaged() || leader->is_damaged()) continue;
             auto difference =
                 replicas_equal(leader->log, follower->log, partition.fate.compacted_end, end);
             if (difference) {
@@ -206,7 +200,7 @@ void ReplicaChecks::conclude() {
                                          cluster_.world().name_of(node),
                                          *difference);
             }
-            note(property::replicas_equal, partition, difference, partition.why_astray(*follower));
+            note(property::replicas_equal, partition, difference);
         }
     }
 }

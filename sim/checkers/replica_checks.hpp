@@ -52,7 +52,7 @@ private:
     void note(const Property& property,
               const TrackedPartition& partition,
               const std::optional<std::string>& text,
-              std::optional<LossReason> reason);
+              std::optional<LossReason> reason = {});
 
     ScenarioCluster& cluster_;
     const PromiseModel& model_;

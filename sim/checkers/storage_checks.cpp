@@ -34,47 +34,21 @@ bool has_bytes_after(std::span<const FileSegment> segments, Offset end) {
     });
 }
 
-// Lost batches can be committed again from a compacted copy. The model then lacks records that
-// other replicas still have, so only the headers of these batches can be compared. It lacks a whole
-// batch if that copy had none of its records left.
-ReplicaFiles without_lost_records(ReplicaFiles files, const PartitionFate& fate) {
-    const auto was_lost = [&](const FileBatch& batch) {
-        const Offset base = batch.facts.base_offset;
-        return std::ranges::any_of(fate.losses, [&](const Loss& loss) {
-            return loss.from <= base && base < std::min(loss.to, fate.compacted_end) &&
-                   batch.facts.leader_epoch < loss.epoch;
-        });
-    };
-    const auto is_unknown = [&](const FileBatch& batch) {
-        const auto rest = files.log.from(batch.facts.base_offset);
-        return was_lost(batch) && !rest.empty() &&
-               rest.front().facts.base_offset > batch.facts.last_offset;
-    };
-    for (FileSegment& segment : files.segments) {
-        std::erase_if(segment.batches, is_unknown);
-        for (FileBatch& batch : segment.batches) {
-            if (was_lost(batch)) batch.records.clear();
-        }
-    }
-    return files;
-}
-
 }  // namespace
 
+// The files of a damaged replica are judged when it is whole again, or by `damage-repaired`.
 void StorageChecks::note(const Property& property,
                          Found found,
-                         const std::optional<std::string>& text,
-                         std::string excuse) {
-    if (!text) return report_.compared(property);
+                         const std::optional<std::string>& text) {
     const auto [partition, replica] = found;
-    if (excuse.empty()) excuse = excuse_for(partition->why_astray(*replica));
+    if (replica->is_damaged()) return;
+    if (!text) return report_.compared(property);
     report_(property,
             Evidence{.text = fmt::format("{} on {}: {}",
                                          partition->text,
                                          world_.name_of(replica->machine),
                                          *text),
-                     .affected = {.partition = partition->text},
-                     .excuse = std::move(excuse)});
+                     .affected = {.partition = partition->text}});
 }
 
 void StorageChecks::note(const Property& property,
@@ -87,9 +61,6 @@ void StorageChecks::note(const Property& property,
                                      client.empty() ? "" : " at " + client,
                                      evidence->text);
         evidence->affected.partition = partition.text;
-        if (partition.fate.corruption) evidence->excuse = excuse_for(partition.fate.corruption);
-        if (history_.promises().of_topic(partition.name.topic).has_forged_records)
-            evidence->excuse = excuse_for(LossReason::meddling);
     }
     report_(property, evidence);
 }
@@ -171,20 +142,10 @@ void StorageChecks::see_opened(Found found) {
                                log_end);
         note(property::synced_is_durable, found, text);
     }
+    std::vector<FileSegment> segments = segments_below(found, Offset(INT64_MAX));
     // A log that has stopped at a bad batch keeps what follows, and asks the other replicas. It is
     // opened again when that is decided.
-    if (found.replica->awaits_repair && found.replica->wounds.empty()) return;
-    std::vector<FileSegment> segments = segments_below(found, Offset(INT64_MAX));
-    const bool may_be_incomplete =
-        found.partition->state.replicas.size() > 1 || !found.replica->wounds.empty();
-    if (may_be_incomplete && has_bytes_after(segments, log_end)) return;
-    // A repair in part copies the remaining damage (RepairJob), and a start does not read a sealed
-    // segment. The end of the run inspects it, and the segments before it.
-    const auto is_repaired_in_part = [&](const FileSegment& segment) {
-        return !segment.fault.empty() && found.replica->unrepaired_segments.contains(segment.base);
-    };
-    const auto last = std::find_if(segments.rbegin(), segments.rend(), is_repaired_in_part);
-    segments.erase(segments.begin(), last.base());
+    if (found.partition->state.replicas.size() != 1 && has_bytes_after(segments, log_end)) return;
     inspect(found, std::move(segments), log_end);
 }
 
@@ -228,15 +189,14 @@ void StorageChecks::see_swap(Found found, const kinds::SegmentsCompacted& swap) 
     if (committed_end == swap.upto) return;
     note(property::compaction_keeps_latest,
          found,
-         fmt::format("compacted up to {}, but only committed up to {}", swap.upto, committed_end),
-         excuse_for(found.partition->compaction_loss));
+         fmt::format("compacted up to {}, but only committed up to {}", swap.upto, committed_end));
 }
 
 std::vector<FileSegment> StorageChecks::segments_below(Found found, Offset end) {
     const DiskImage& disk = world_.disk(found.replica->machine);
     const std::string directory = folder(found);
     std::vector<FileSegment> segments;
-    for (const Offset base : bases_without_stand_ins(disk, directory)) {
+    for (const Offset base : bases_in(disk, directory, SegmentFile::log)) {
         if (base >= end) break;
         segments.push_back({directory, base, ""});
         read_batches(disk, segments.back());
@@ -259,10 +219,7 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        world_.now(),
                        partition->loosest.delete_retention_ms,
                        partition->fate.log_start};
-    note(property::log_intact,
-         found,
-         partition->compaction_loss ? log_intact(without_lost_records(files, partition->fate))
-                                    : log_intact(files));
+    note(property::log_intact, found, log_intact(files));
     inspect_compaction(found, std::move(files));
     return agreed;
 }
@@ -271,17 +228,16 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
 void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     const TrackedPartition& partition = *found.partition;
     const DiskImage& disk = world_.disk(found.replica->machine);
-    const std::string excuse = excuse_for(partition.compaction_loss);
-    note(property::indexes_agree, found, indexes_agree(files, disk), excuse);
+    note(property::indexes_agree, found, indexes_agree(files, disk));
     const auto has_batch = [&files](const auto& is_wanted) {
         return std::ranges::any_of(files.committed(), is_wanted);
     };
     if (has_batch([](const auto& one) { return one.facts.producer_id != no_producer_id; })) {
         // The cleaner keeps the last batch of a producer only until the producer expires.
         const std::int64_t expiration_ms = model_.producer_expiration_ms();
-        note(property::producer_state_kept, found, last_batches_kept(files, expiration_ms), excuse);
+        note(property::producer_state_kept, found, last_batches_kept(files, expiration_ms));
         const auto difference = snapshot_is_a_fold(files, disk, expiration_ms);
-        note(property::producer_state_kept, found, difference, excuse);
+        note(property::producer_state_kept, found, difference);
     }
     // A delete horizon is set by the clock of one broker, and read by that of another.
     files.delete_retention_ms -= model_.clock_error_ms();
@@ -289,14 +245,11 @@ void StorageChecks::inspect_compaction(Found found, ReplicaFiles files) {
     const auto lack = compaction_keeps_latest(files, start);
     if (!lack && files.compacted_end == Offset(0)) return;
     const Offset clean_end = saved_offset(disk, "cleaner", partition.name, partition.topic_id);
-    note(property::compaction_keeps_latest, found, lack, excuse);
-    note(property::compaction_keeps_latest, found, horizons_late_enough(files), excuse);
-    note(property::compaction_keeps_latest,
-         found,
-         clean_keys_unique(files, start, clean_end),
-         excuse);
+    note(property::compaction_keeps_latest, found, lack);
+    note(property::compaction_keeps_latest, found, horizons_late_enough(files));
+    note(property::compaction_keeps_latest, found, clean_keys_unique(files, start, clean_end));
     if (has_batch([](const auto& one) { return one.facts.is_transactional; }))
-        note(property::marker_outlives_data, found, marker_outlives_data(files), excuse);
+        note(property::marker_outlives_data, found, marker_outlives_data(files));
 }
 
 // A replica whose disk has failed is offline, and its files can end in the middle of a batch.
@@ -359,7 +312,6 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
             return batch.is_aborted || batch.is_open();
         });
     // The table of a consumer outlives a topic that is created again.
-    const auto loss = promises.loss_since(partition.name, Instant());
     const bool has_keys = log.latest().size() > log.latest().count(0);
     if (!has_read_all || reads_aborted || !has_keys ||
         promises.of_topic(partition.name.topic).incarnation > 0)
@@ -377,7 +329,6 @@ void StorageChecks::conclude_table(const LoadSpec& load, const TrackedPartition&
                                       partition.fate,
                                       world_.now() - Duration::milliseconds(kept_ms));
     if (evidence) evidence->affected.client = load.client;
-    if (evidence && loss) evidence->excuse = excuse_for(loss);
     note(property::table_matches_log, partition, std::move(evidence));
 }
 

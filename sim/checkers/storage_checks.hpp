@@ -50,10 +50,7 @@ private:
     void conclude_producers();
     void conclude_table(const LoadSpec& load, const TrackedPartition& partition);
     std::string folder(Found found) const;
-    void note(const Property& property,
-              Found found,
-              const std::optional<std::string>& text,
-              std::string excuse = {});
+    void note(const Property& property, Found found, const std::optional<std::string>& text);
     void note(const Property& property,
               const TrackedPartition& partition,
               std::optional<Evidence> evidence);

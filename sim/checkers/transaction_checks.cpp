@@ -21,12 +21,10 @@ void TransactionChecks::excuse(ProducerId producer, const std::string& reason) {
     history_.transactions().excuse(producers_.at(producer).transactional_id, reason);
 }
 
-// The ledger has every batch that was ever committed, so it differs from a log that has lost some.
 Evidence TransactionChecks::evidence_in(const Partition& where,
                                         ProducerId producer,
                                         const std::string& text) const {
     Evidence evidence{where.name.text() + ": " + text, {.partition = where.name.text()}};
-    const Promises& promises = history_.promises();
     const auto ledger = producers_.find(producer);
     const TransactionalClient* owner = nullptr;
     for (const auto& [name, client] : history_.transactions().clients()) {
@@ -34,13 +32,8 @@ Evidence TransactionChecks::evidence_in(const Partition& where,
             client.transactional_id == ledger->second.transactional_id)
             owner = &client;
     }
-    auto loss = promises.damage(where.name);
-    if (!loss) {
-        loss = owner != nullptr ? promises.damage(owner->coordinator_log)
-                                : promises.topic_damage(transaction_topic);
-    }
-    if (!loss && where.is_ambiguous) loss = LossReason::topic_deleted;
-    evidence.excuse = loss || owner == nullptr ? excuse_for(loss) : owner->excuse;
+    if (owner != nullptr) evidence.excuse = owner->excuse;
+    if (where.is_ambiguous) evidence.excuse = excuse_for(LossReason::topic_deleted);
     if (evidence.excuse.empty() && excuses_.contains(producer))
         evidence.excuse = excuses_.at(producer);
     return evidence;
@@ -52,14 +45,6 @@ void TransactionChecks::note(const Property& property,
                              const std::optional<std::string>& text) {
     if (!text) return report_.compared(property);
     report_(property, evidence_in(where, producer, *text));
-}
-
-void TransactionChecks::note_of_coordinator(const Property& property,
-                                            const Partition& log,
-                                            const std::optional<std::string>& text) {
-    if (!text) return report_.compared(property);
-    const auto loss = history_.promises().damage(log.name);
-    report_(property, Evidence{.text = *text, .excuse = excuse_for(loss)});
 }
 
 GroupExcuses TransactionChecks::excuses_of(const std::string& id,
@@ -75,12 +60,8 @@ GroupExcuses TransactionChecks::excuses_of(const std::string& id,
     if (commits_apart && group.has(&ApplicationView::writes))
         both = "a member of the group commits outside transactions";
     const Promises& promises = history_.promises();
-    const std::string again = why_read_again(group, partition, promises);
+    const std::string again = partition.why_position_is_back;
     GroupExcuses excuses{both.empty() ? again : both, both};
-    // If the log of the offsets loses an abort marker, the next commit marker covers its offsets.
-    const auto loss = promises.damage(name);
-    if (both.empty())
-        excuses.for_none = excuse_for(loss ? loss : promises.damage(group.offsets_partition));
     if (commits_apart && group.has(&ApplicationView::has_committed_later))
         excuses.for_two = "a member commits its results before its offsets";
     if (group.has(&ApplicationView::has_committed_before))
@@ -188,7 +169,7 @@ void TransactionChecks::see_high_watermark(NodeId node, Partition& where, Offset
 void TransactionChecks::see_states(const Partition& log, const CommittedBatch& batch) {
     const coordinator::transaction::Transactions before = states_;
     const auto applied = apply_batch(*protocol::BatchView::read(batch.bytes.view()), states_);
-    if (!applied) note_of_coordinator(property::decision_durable, log, applied.error().text());
+    if (!applied) report_(property::decision_durable, applied.error().text());
     for (const auto& [id, earlier] : before) {
         const auto found = states_.find(id);
         const auto* const next = found == states_.end() ? nullptr : &found->second;
@@ -201,9 +182,8 @@ void TransactionChecks::see_states(const Partition& log, const CommittedBatch& b
             next != nullptr && next->phase == coordinator::transaction::Phase::prepare_abort &&
             aborted == next->producer && (time == earlier.started || time == next->updated);
         const bool are_clocks_exact = conditions_.group_history().are_clocks_exact(log.name);
-        note_of_coordinator(property::transaction_state_follows,
-                            log,
-                            state_follows({id, earlier, next, has_timed_out, are_clocks_exact}));
+        report_(property::transaction_state_follows,
+                state_follows({id, earlier, next, has_timed_out, are_clocks_exact}));
     }
     for (const auto& [id, state] : states_) {
         if (before.contains(id) && before.at(id) == state) continue;
@@ -225,7 +205,7 @@ void TransactionChecks::see_state(const Partition& log,
     producer.transactional_id = id;
     coordinator_logs_[id] = log.name;
     if (is_prepared(producer.stored.phase))
-        note_of_coordinator(property::decision_durable, log, decision_is_kept(producer, state));
+        report_(property::decision_durable, decision_is_kept(producer, state));
     producer.advance(state);
 }
 
@@ -302,49 +282,26 @@ void TransactionChecks::see_history() {
 
 // --- at the end ---------------------------------------------------------------------------------
 
-// The coordinator ends a transaction with its own log, and with a marker in each partition of that
-// transaction (KIP-98). It needs no other partition.
-std::optional<LossReason> TransactionChecks::outage_of(const ProducerLedger& producer) const {
-    const Promises& promises = history_.promises();
-    for (const auto& [topic, indexes] : producer.stored.partitions) {
-        for (const PartitionIndex index : indexes) {
-            if (const auto outage = promises.why_unavailable({topic, index})) return outage;
-        }
-    }
-    const auto log = coordinator_logs_.find(producer.transactional_id);
-    return log == coordinator_logs_.end() ? std::nullopt : promises.why_unavailable(log->second);
-}
-
 std::vector<TransactionChecks::Unfinished> TransactionChecks::unfinished() const {
-    const Promises& promises = history_.promises();
     std::vector<Unfinished> found;
-    const auto add = [&](Evidence evidence, std::optional<LossReason> outage, bool is_due) {
-        if (evidence.excuse.empty()) evidence.excuse = excuse_for(outage);
-        found.push_back({std::move(evidence), is_due});
-    };
     const auto is_due = [this](ProducerId id, std::int64_t number) {
         return last_due_.contains(id) && number <= last_due_.at(id);
     };
     for (const auto& [name, one] : partitions_) {
-        if (one.incarnation != promises.of_topic(name.topic).incarnation) continue;
-        const std::optional<LossReason> outage = promises.why_unavailable(name);
-        for (const auto& [id, open] : one.ledger.open) {
-            add(evidence_in(one, id, hanging_text(producers_.at(id), open)),
-                outage ? outage : outage_of(producers_.at(id)),
-                is_due(id, open.number));
-        }
-        // The ledger has every marker that was committed, also one that an unclean election lost.
+        if (one.incarnation != history_.promises().of_topic(name.topic).incarnation) continue;
+        for (const auto& [id, open] : one.ledger.open)
+            found.push_back({evidence_in(one, id, hanging_text(producers_.at(id), open)),
+                             is_due(id, open.number)});
         for (const auto& [node, replica] : one.replicas) {
             if (!replica.held_at || !is_leading(node, one) || !one.ledger.open.empty()) continue;
             const std::string text =
                 fmt::format("the last stable offset of the leader stays at {}", *replica.held_at);
-            add(evidence_in(one, no_producer_id, text), outage, true);
+            found.push_back({evidence_in(one, no_producer_id, text), true});
         }
     }
-    const auto loss = promises.topic_damage(transaction_topic);
     for (const auto& [id, producer] : producers_) {
         if (const auto text = no_hanging_transaction(producer))
-            add({.text = *text}, loss ? loss : outage_of(producer), is_due(id, producer.number));
+            found.push_back({{.text = *text}, is_due(id, producer.number)});
     }
     return found;
 }
@@ -363,7 +320,8 @@ bool TransactionChecks::have_due_ended() const {
 // Only a leader that has committed its whole log shows whether a loss has taken a marker.
 bool TransactionChecks::have_all_ended() const {
     const auto is_known = [this](const Partition& one) {
-        if (one.last_markers.empty() || !history_.promises().damage(one.name)) return true;
+        if (one.last_markers.empty() || history_.promises().of(one.name).losses.empty())
+            return true;
         if (one.incarnation != history_.promises().of_topic(one.name.topic).incarnation)
             return true;
         const Offset end(conditions_.partition(one.name.text()).log_end);
@@ -377,28 +335,13 @@ bool TransactionChecks::have_all_ended() const {
            std::ranges::all_of(partitions_, [&](const auto& one) { return is_known(one.second); });
 }
 
-void TransactionChecks::check_hanging(const Obstacles& obstacles) {
+void TransactionChecks::check_hanging(const std::string& obstacle) {
     for (const auto& [id, producer] : producers_)
         report_.compared(property::no_hanging_transaction, producer.number);
     for (auto& [evidence, is_due] : unfinished()) {
-        if (evidence.excuse.empty()) evidence.excuse = obstacles.of_all;
-        if (evidence.excuse.empty() && !is_due) evidence.excuse = obstacles.of_later;
+        if (evidence.excuse.empty() && !is_due) evidence.excuse = obstacle;
         if (!evidence.excuse.empty()) history_.transactions().set_obstacle(evidence.excuse);
         report_(property::no_hanging_transaction, evidence);
-    }
-}
-
-// Such a transaction shows only when an emptied log gets records again, which can be after
-// check_hanging(). A former leader counts too, because a consumer may go on reading from it.
-void TransactionChecks::note_lost_marker(const std::string& topic) {
-    const Promises& promises = history_.promises();
-    const auto is_held = [](const auto& entry) { return entry.second.held_at.has_value(); };
-    for (const auto& [name, one] : partitions_) {
-        if (name.topic != topic || one.incarnation != promises.of_topic(topic).incarnation ||
-            !one.ledger.open.empty() || std::ranges::none_of(one.replicas, is_held))
-            continue;
-        if (const auto loss = promises.damage(name))
-            history_.transactions().set_obstacle(excuse_for(loss));
     }
 }
 

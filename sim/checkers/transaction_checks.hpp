@@ -48,18 +48,9 @@ public:
     // True if every transaction that is due has ended, or has an excuse of its own.
     bool have_due_ended() const;
 
-    // Why Kafka allows that transactions are open at the end; each is empty if it does not.
-    struct Obstacles {
-        std::string of_all;
-        std::string of_later;  // for those that are not due
-    };
-
-    // Called when all transactions have had enough time to end.
-    void check_hanging(const Obstacles& obstacles);
-
-    // Sets the obstacle of readers if an allowed loss of records has left a transaction open on a
-    // running replica of the topic.
-    void note_lost_marker(const std::string& topic);
+    // Called when all transactions have had enough time to end. `obstacle` says why those may be
+    // open that are not due; it can be empty.
+    void check_hanging(const std::string& obstacle);
 
     void conclude() override;
 
@@ -108,7 +99,6 @@ private:
     void see_marker(Partition& where, const log::BatchFacts& facts, const UncompactedLog& records);
     void check_stable_offsets(Partition& where);
     std::vector<Unfinished> unfinished() const;
-    std::optional<LossReason> outage_of(const ProducerLedger& producer) const;
     GroupExcuses excuses_of(const std::string& group, const TopicPartition& partition) const;
 
     // The producer need not be a client of the history; that of a `drift` load is not.
@@ -122,9 +112,6 @@ private:
               const Partition& where,
               ProducerId producer,
               const std::optional<std::string>& text);
-    void note_of_coordinator(const Property& property,
-                             const Partition& log,
-                             const std::optional<std::string>& text);
 
     BrokerFacts& brokers() const { return conditions_.group_history().brokers(); }
 

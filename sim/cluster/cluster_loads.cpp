@@ -201,7 +201,7 @@ std::unique_ptr<LoadProgram> ScenarioCluster::misfit_program(const LoadSpec& loa
         return {{node, {name, broker_port}, image->cluster_id, image}};
     };
     setup.on_accepted = [this](const std::string& server, const std::string& request) {
-        if (history_.promises().is_metadata_lost()) return;
+        if (history_.promises().is_wild()) return;
         problems_.push_back({"a server accepts a flawed request",
                              fmt::format("{} has accepted {}", server, request)});
     };

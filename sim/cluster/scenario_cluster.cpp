@@ -57,15 +57,15 @@ NodeConfig node_config(const std::string& name, trace::NodeRole role) {
     return config;
 }
 
-// A partition that may stay without a leader would keep the audit from reading the others. So it is
-// taken from the list, and its records count as lost for the reason of its outage.
+// In a wild run, a partition may stay without a leader, and would keep the audit from reading the
+// others. So it is taken from the list, and its records count as lost.
 void write_off_leaderless(std::vector<TopicPartition>& partitions,
                           const metadata::ImagePtr& image,
                           Promises& promises) {
-    if (image == nullptr || promises.is_metadata_lost()) return;
+    if (image == nullptr || !promises.is_wild()) return;
     const auto is_out = [&](const TopicPartition& name) {
         const metadata::Topic* const topic = image->find_topic(name.topic);
-        if (topic == nullptr || !promises.why_unavailable(name)) return false;
+        if (topic == nullptr) return false;
         const auto* const state = image->find_partition(topic->id, name.partition);
         return state != nullptr && state->leader == no_node;
     };
@@ -76,7 +76,7 @@ void write_off_leaderless(std::vector<TopicPartition>& partitions,
         Offset end(std::ssize(fate.offsets));
         for (const LeaderTerm& term : fate.terms)
             end = std::max(end, term.end);
-        fate.losses.push_back({*promises.why_unavailable(name), Offset(0), end, promises.now()});
+        fate.losses.push_back({promises.breach()->reason, Offset(0), end, promises.now()});
     }
     std::erase_if(partitions, is_out);
 }
@@ -362,7 +362,6 @@ const broker::Config* ScenarioCluster::config_of(NodeId node) const {
 }
 
 bool ScenarioCluster::has_damaged_server() {
-    if (history_.promises().cluster_outage()) return true;
     return std::ranges::any_of(all_server_names(scenario_), [this](const std::string& name) {
         const NodeId node = *world_.find_node(name);
         const DiskImage& disk = world_.disk(node);
@@ -388,19 +387,11 @@ bool ScenarioCluster::is_ended_by_rot(NodeId node, const IoError& error) {
     });
 }
 
-// The controller registers one process for each node.id (KIP-631), and a voter can find that the
-// leader lacks what only one of the two machines has confirmed. A copy runs the first release.
-bool ScenarioCluster::is_rejected_rightly(const std::string& name, const IoError& error) {
-    using enum protocol::WireError;
+bool ScenarioCluster::is_rejected_rightly(const std::string& name) {
     const auto* const server =
         dynamic_cast<BrokerProgram*>(world_.program(*world_.find_node(name)));
-    if (server == nullptr) return false;
-    const std::optional<protocol::WireError> why = server->rejection();
-    const bool is_copy = name.ends_with(copy_suffix);
-    if (why == unsupported_version) return is_copy || is_outdated(name);
-    return (is_copy || has_running_copy(name)) &&
-           (why == duplicate_broker_registration || why == request_timed_out ||
-            is_of_quorum(error.subject));
+    return server != nullptr && server->rejection() == protocol::WireError::unsupported_version &&
+           is_outdated(name);
 }
 
 // True if the process ends with an error that its disk has returned. A running broker outlives all
@@ -422,13 +413,12 @@ bool ScenarioCluster::is_ended_by_disk(NodeId node, BrokerEnd end, const IoError
            std::ranges::any_of(failed->second, is_further);
 }
 
-// A server may end with an error of its disk, or if it has read a damaged file.
-// A broker is also rejected while a copy has its place in the cluster, if its release is too old,
-// or if the controllers have lost their metadata. Any other end is a problem.
+// In a strict run, a server may end with an error of its disk, if it has read a damaged file, or if
+// its release is too old. Any other end is a problem.
 void ScenarioCluster::end_broker(const std::string& name, BrokerEnd end, const IoError& error) {
     const NodeId node = *world_.find_node(name);
     const bool may_end = is_ended_by_disk(node, end, error) || is_ended_by_rot(node, error) ||
-                         is_rejected_rightly(name, error) || history_.promises().is_metadata_lost();
+                         is_rejected_rightly(name) || history_.promises().is_wild();
     if (!may_end) {
         const char* const what = end == BrokerEnd::never_ready ? "could not start" : "stopped";
         const std::string complaint =

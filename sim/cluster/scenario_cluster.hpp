@@ -256,7 +256,7 @@ private:
     bool has_same_partitions(const metadata::Image& image, const std::string& name);
     bool is_outdated(const std::string& name);
     bool is_ended_by_rot(NodeId node, const IoError& error);
-    bool is_rejected_rightly(const std::string& name, const IoError& error);
+    bool is_rejected_rightly(const std::string& name);
     bool is_ended_by_disk(NodeId node, BrokerEnd end, const IoError& error) const;
     void end_broker(const std::string& name, BrokerEnd end, const IoError& error);
     void end_process(const std::string& name, const char* room, const std::string& reason);

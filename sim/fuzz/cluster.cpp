@@ -40,7 +40,8 @@ void draw_controllers(const Plan& plan, Dice& dice, Scenario& scenario) {
                                             Feature::broker_changes,
                                             Feature::combined_nodes});
     if (scenario.brokers.size() == 1 && !needs_format && dice.percent(30)) return;
-    const std::size_t count = draw_voter_count(plan.has(Feature::voters), dice);
+    const std::size_t count =
+        draw_voter_count(plan.has(Feature::voters) || plan.subject == Feature::snapshots, dice);
     scenario.is_quorum_static = !plan.has(Feature::voters) && dice.percent(15);
     scenario.controllers = numbered_names('c', count);
     if (!plan.has(Feature::combined_nodes)) return;

@@ -1,10 +1,14 @@
-// Draws the `chaos` lines. A line has only a few kinds of faults, so that one kind does not keep
-// destroying the state in which another would hurt.
+// The adversary: draws the `chaos` lines of every scenario. A seed has only a few kinds of faults,
+// so that one kind does not keep destroying the state in which another would hurt. They strike at
+// random times, around the steps of the operator, and after events. In a strict run, the gate
+// refuses those that would leave Kafka's promises, so nothing here needs to know them.
 
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/releases.hpp"
 #include "core/runtime/rare_paths.hpp"
+#include "sim/faults/file_kinds.hpp"
 #include "sim/fuzz/stages.hpp"
+#include "sim/fuzz/workable.hpp"
 #include "sim/language/event_words.hpp"
 #include "sim/language/load_options.hpp"
 #include "sim/language/parser/fault_parser.hpp"
@@ -76,7 +80,7 @@ std::size_t weight_of(FaultPart part) {
         case FaultPart::clock:
             return 2;
         case FaultPart::code:
-            return 0;  // see add_rare_paths()
+            return 0;  // see force_rare_paths()
     }
     return 0;
 }
@@ -109,7 +113,7 @@ bool can_strike(const FaultKind& kind, const Scenario& scenario, ChaosTargets ta
     // Without TLS, an attacker can change any record.
     if (kind.sort == FaultSort::meddler)
         return scenario.security.has_tls && scenario.security.plaintext.empty();
-    if (kind.is_damage()) return false;                          // see disasters.cpp
+    if (kind.is_damage()) return false;                          // see damage_files()
     if (kind.operation == FaultOperation::backup) return false;  // see add_backups()
     if (kind.operation == FaultOperation::change_acl) return are_loads(targets);
     if (needs_directories(kind))
@@ -126,14 +130,6 @@ std::string_view name_of_kind(const Step& step) {
     if (const auto* const request = std::get_if<AdminStep>(&step)) return request->kind->name;
     if (const auto* const fault = std::get_if<FaultStep>(&step)) return fault->kind->name;
     return {};
-}
-
-// A negative number counts from the end of the log, and no number stands for that end.
-bool trims_near_end(const Step& step) {
-    const auto* const request = std::get_if<AdminStep>(&step);
-    if (request == nullptr || request->kind->operation != AdminOperation::delete_records)
-        return false;
-    return !request->number || (*request->number < 0 && *request->number >= -8);
 }
 
 FaultKinds brief_process_faults(bool may_lose_data) {
@@ -157,359 +153,66 @@ FaultKinds brief_link_faults() {
             &sim::kind_of(Reset{})};
 }
 
-class FaultDrawer {
+// Returns the roles of servers, each as often as loads depend on it.
+std::vector<std::string> server_roles(const Scenario& scenario) {
+    std::vector<std::string> roles;
+    if (!scenario.ensemble.empty()) roles.emplace_back("ensemble-leader");
+    if (scenario.is_zookeeper_mode) roles.insert(roles.end(), 3, "controller");
+    if (!scenario.controllers.empty())
+        roles.insert(roles.end(), scenario.controllers.size(), "controller");
+    for (const LoadSpec& load : scenario.loads) {
+        if (const auto* const member = std::get_if<MemberLoad>(&load.work))
+            roles.push_back("coordinator(" + member->group + ")");
+        if (transactions_of(load) != nullptr)
+            roles.push_back("transaction-coordinator(" + load.client + ")");
+        if (std::holds_alternative<ProduceLoad>(load.work) ||
+            std::holds_alternative<WorkerLoad>(load.work))
+            roles.push_back("leader(" + load.topic + "-0)");
+    }
+    return roles;
+}
+
+// Returns the loads that a server must fence when they have been away for too long.
+std::vector<std::string> fenced_loads(const Scenario& scenario) {
+    std::vector<std::string> names;
+    for (const LoadSpec& load : scenario.loads) {
+        if (transactions_of(load) != nullptr || !group_of_load(load).empty() ||
+            std::holds_alternative<SessionLoad>(load.work))
+            names.push_back(load.client);
+    }
+    return names;
+}
+
+class Adversary {
 public:
-    FaultDrawer(const Plan& plan, Dice& dice, Scenario& scenario)
+    Adversary(const Plan& plan, Dice& dice, Scenario& scenario)
         : plan_(plan),
           dice_(dice),
           scenario_(scenario),
-          may_lose_data_(dice.percent(plan.has(Feature::deleted_records) ? 70 : 55)) {}
+          servers_(all_server_names(scenario)),
+          may_lose_data_(plan.has(Feature::durable_acks) ||
+                         dice.percent(plan.is_strict ? 60 : 90)) {}
 
-    // Some bugs need a cluster that makes steady progress, so a calm run has only aimed faults.
-    void add_faults(const Phase& phase) {
-        if (dice_.percent(75)) add_random_lines(phase);
-        add_lines_of_features(phase);
-        for (int left = dice_.pick({0, 0, 1, 1, 2, 3}); left > 0; --left)
-            add_triggered_line(phase);
-        for (int left = dice_.pick({0, 0, 1, 1, 2}); left > 0; --left)
-            add_failover(phase);
-        if (dice_.percent(40)) add_zombie(phase, server_roles());
-        if (dice_.percent(plan_.has_brokers ? 15 : 60)) add_deposed_leader(phase);
-        if (dice_.percent(scenario_.is_zookeeper_mode ? 50 : 10)) add_quick_return(phase);
-        for (int left = dice_.pick({0, 1, 1, 2}); left > 0; --left)
-            add_zombie(phase, fenced_loads());
+    // In a dense run, a fault begins about once in each timeout. Some bugs need steady progress, so
+    // a mixed run can be calm.
+    void strike_at_random(const Phase& phase) {
+        const std::int64_t rounds = phase.length().milliseconds() / plan_.patience.milliseconds();
+        const std::int64_t count =
+            dice_.magnitude(plan_.subject ? rounds / 2 + 1 : 1, rounds * 3 / 2);
+        std::vector<std::string> targets = server_roles(scenario_);
+        targets.insert(targets.end(), servers_.begin(), servers_.end());
+        FaultKinds kinds = dice_.some(kinds_for(ChaosTargets::servers), 2 + dice_.below(5));
+        kinds.push_back(&ending());
+        for (std::int64_t left = count; left > 0; --left)
+            strike_repeatedly(phase, kinds, targets);
+        const std::vector<std::string> loads = fenced_loads(scenario_);
+        kinds = dice_.some(kinds_for(ChaosTargets::clients), 2 + dice_.below(4));
+        for (std::int64_t left = loads.empty() ? 0 : dice_.between(0, count); left > 0; --left)
+            strike_repeatedly(phase, kinds, loads);
     }
 
-    // Each path has a line of its own, so that the shrinker can tell which of them is needed.
-    void add_rare_paths(const Phase& phase) {
-        const FaultKind& kind = sim::kind_of(ForceRarePath{});
-        const Duration from = &phase == &plan_.busy.front() ? Duration() : phase.from;
-        for (std::int64_t left = dice_.magnitude(2, 16); left > 0; --left) {
-            FaultStep step{.kind = &kind,
-                           .values = drawn_values(kind, dice_.next()),
-                           .lasting = phase.to - from};
-            scenario_.timed_faults.push_back({from, std::move(step)});
-        }
-    }
-
-    // Such work takes milliseconds, so a fault at a random time hardly ever interrupts it. The
-    // server returns soon, so that one run can try several steps.
-    void add_interruptions(const Phase& phase) {
-        for (const auto& [feature, event] : file_work_events) {
-            const bool is_basic = kind_of(feature).percent > 30;
-            if (!plan_.has(feature) || !dice_.percent(is_basic ? 10 : 35)) continue;
-            const bool loses_power = may_lose_data_ && dice_.percent(60);
-            Chaos line{.from = phase.from, .to = phase.to};
-            line.event = event;
-            line.is_varied = true;
-            line.percent = dice_.between(30, 100);
-            line.kinds = {
-                {.fault = loses_power ? &sim::kind_of(PowerLossAt{}) : &sim::kind_of(CrashAt{}),
-                 .lasting_max = dice_.between(plan_.patience / 6, plan_.patience / 2)}};
-            line.at_most = dice_.between(1, 3);
-            add(std::move(line));
-        }
-    }
-
-    // The paths of one feature are switched on together, because one can lead to the next.
-    void add_paths_of_features() {
-        std::set<runtime::RarePath> paths;
-        for (const Feature feature : plan_.features) {
-            // A feature that few scenarios have needs its paths more often.
-            if (!dice_.percent(kind_of(feature).percent > 15 ? 35 : 55)) continue;
-            for (const auto& [owner, path] : feature_paths) {
-                if (owner == feature) paths.insert(path);
-            }
-        }
-        for (const runtime::RarePath path : paths) {
-            const std::int64_t word = ForceRarePath::first_named + static_cast<std::int64_t>(path);
-            scenario_.timed_faults.push_back({Duration(),
-                                              FaultStep{.kind = &sim::kind_of(ForceRarePath{}),
-                                                        .values = {word, dice_.between(1, 2)},
-                                                        .lasting = plan_.end()}});
-        }
-    }
-
-    // A member of the quorum, or a broker, misses so much that it needs a snapshot.
-    void add_long_absence() {
-        const std::vector<std::string>& voters =
-            scenario_.ensemble.empty() ? scenario_.controllers : scenario_.ensemble;
-        std::vector<std::string> names = voters.size() > 2 ? voters : std::vector<std::string>();
-        if (scenario_.brokers.size() > 1) names.push_back(scenario_.brokers.front());
-        const Duration from = plan_.busy.back().from;
-        const Duration back = plan_.draw_late_moment(dice_);
-        if (names.empty()) return;
-        const std::string& name = dice_.pick(names);
-        add_at(from, sim::kind_of(Crash{}), name, back - from);
-        if (dice_.percent(40)) return;
-        // The snapshot replaces the log in several steps, and recovery must complete any of them.
-        const bool loses_power = may_lose_data_ && dice_.percent(50);
-        const FaultKind& kind = loses_power ? sim::kind_of(PowerLossAt{}) : sim::kind_of(CrashAt{});
-        add_at(back + instant_fault_time, kind, name, plan_.patience / 2);
-        std::vector<FaultArgument>& values = scenario_.timed_faults.back().step.values;
-        values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
-        values.at(1) = dice_.between(1, 40);
-    }
-
-    // What a server forgets to store, or loads wrongly, shows only after a restart.
-    void add_late_restarts() {
-        const FaultKind& kind = stop_or_crash();
-        const Duration gap_max = dice_.percent(50) ? Duration() : plan_.patience / 2;
-        Duration time = plan_.draw_late_moment(dice_);
-        for (const std::string& name : dice_.some(all_server_names(scenario_), SIZE_MAX)) {
-            if (time >= plan_.end()) return;
-            add_at(time, kind, name, dice_.magnitude(plan_.patience / 32, plan_.patience / 4));
-            time = time + dice_.between(Duration(), gap_max);
-        }
-    }
-
-    // A follower copies a log whose beginning has changed or is gone, and may then lead it.
-    void add_rebuilt_replica() {
-        const TopicSpec& topic = dice_.pick(scenario_.topics);
-        if (topic.replicas == 1) return;
-        const Duration back = plan_.draw_late_moment(dice_) - plan_.patience / 2;
-        const std::string follower = "follower(" + topic.name + "-0)";
-        if (dice_.percent(60)) {
-            add_at(back, sim::kind_of(FaultOperation::wipe), follower, instant_fault_time);
-        } else {
-            const Duration time = std::clamp(back / 2,
-                                             plan_.busy.front().from,
-                                             plan_.busy.back().from + plan_.patience / 2);
-            add_at(time, sim::kind_of(Crash{}), follower, back - time);
-        }
-        add_at(back + dice_.between(plan_.patience / 4, plan_.patience),
-               sim::kind_of(FaultOperation::stop),
-               "leader(" + topic.name + "-0)",
-               plan_.patience);
-    }
-
-    // A broker is away while an operator changes something, and must then make sense of the result.
-    void add_absentee() {
-        const std::vector<Duration> times = times_of_operator();
-        if (times.empty()) return;
-        const Duration time = dice_.pick(times);
-        const Duration before =
-            dice_.between(plan_.patience / 2, std::min(time, plan_.patience * 2));
-        const Duration after = dice_.between(plan_.patience / 8, plan_.patience / 2);
-        const FaultKind& kind = stop_or_crash();
-        const std::string& broker = dice_.pick(scenario_.brokers);
-        add_at(time - before, kind, broker, before + after);
-    }
-
-    // A transition takes a few round trips, so a fault at a random time hardly ever falls into one.
-    // These faults are short, so that many fit into a run, and each causes further transitions.
-    void add_lines_of_rare_events(const Phase& phase) {
-        const bool has_process_faults = dice_.percent(80);
-        if (has_process_faults)
-            add_rare_line(phase, ChaosTargets::servers, brief_process_faults(may_lose_data_));
-        if (!has_process_faults || dice_.percent(70))
-            add_rare_line(phase,
-                          dice_.percent(60) ? ChaosTargets::all : ChaosTargets::servers,
-                          brief_link_faults());
-        if (dice_.percent(30))
-            add_rare_line(phase, ChaosTargets::clients, brief_process_faults(false));
-    }
-
-    // The holder of a role loses it again and again, so some terms get no record. A leader that
-    // is first cut off leaves records that it must truncate when it returns.
-    void add_short_terms() {
-        const std::vector<std::string> roles = server_roles();
-        const std::string& role = dice_.pick(roles);
-        const FaultKinds kinds = dice_.some(ending_faults(), 2);
-        const bool do_logs_diverge = dice_.percent(40);
-        const Duration term = dice_.magnitude(plan_.patience / 10, plan_.patience);
-        const Phase& phase = dice_.pick(plan_.busy);
-        Duration time = dice_.between(phase.from, phase.to - plan_.routine_time_max());
-        for (std::int64_t left = dice_.between(3, 8); left > 0; --left) {
-            const Duration lead = dice_.between(term / 2, term * 3 / 2);
-            if (time + lead >= phase.to) return;
-            if (do_logs_diverge) cut_off_from_followers(time + lead / 3, role, lead * 3 / 4);
-            time = time + lead;
-            const FaultKind& kind = *dice_.pick(kinds);
-            add_at(time, kind, role, dice_.magnitude(term / 8, term * 2));
-        }
-    }
-
-    // The server that carries out a step of the operator ends while it does so.
-    void add_failovers_amid_steps() {
-        std::vector<std::string> roles = server_roles();
-        if (!scenario_.controllers.empty()) roles.insert(roles.end(), 2, "controller");
-        const FaultKinds kinds = ending_faults();
-        for (const Duration time : dice_.some(times_of_operator(), 1 + dice_.below(3))) {
-            const Duration delay = dice_.magnitude(instant_fault_time, plan_.patience / 12);
-            const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.patience * 2);
-            const FaultKind& kind = *dice_.pick(kinds);
-            if (time + delay < plan_.end()) add_at(time + delay, kind, dice_.pick(roles), lasting);
-        }
-    }
-
-    // The server that holds what a step has changed ends soon afterwards. Its successor, or its
-    // next process, must find the change before a later one has covered a mistake. Each kind of
-    // step has the same chance, however many steps it has.
-    void add_sequels() {
-        std::map<std::pair<std::size_t, std::string_view>, std::vector<const Branch*>> by_kind;
-        for (const Branch& branch : scenario_.branches) {
-            if (branch.time < plan_.patience || holders_of(scenario_, branch.step).empty())
-                continue;
-            by_kind[{branch.step.index(), name_of_kind(branch.step)}].push_back(&branch);
-        }
-        std::vector<const Branch*> chosen;
-        for (const auto& [kind, branches] : by_kind)
-            chosen.push_back(dice_.percent(50) ? branches.back() : dice_.pick(branches));
-        for (const Branch* const branch : dice_.some(chosen, 1 + dice_.below(3))) {
-            const bool loses_power = may_lose_data_ && dice_.percent(60);
-            dice_.percent(35) ? interrupt(*branch, loses_power) : add_sequel(*branch, loses_power);
-        }
-    }
-
-    // A request for one partition changes several files, which are synced at different times.
-    void add_power_losses_after_requests() {
-        if (!may_lose_data_) return;
-        std::vector<const Branch*> requests;
-        for (const Branch& branch : scenario_.branches) {
-            const auto* const request = std::get_if<AdminStep>(&branch.step);
-            if (request != nullptr && request->partition &&
-                !holders_of(scenario_, branch.step).empty())
-                requests.push_back(&branch);
-        }
-        for (const Branch* const branch : dice_.some(requests, 1 + dice_.below(3)))
-            add_sequel(*branch, true);
-    }
-
-    // The log start moves over records that are not synced yet. A checkpoint saves it, and then the
-    // power loss takes these records, so that the log ends below its start.
-    void add_power_losses_after_trims() {
-        if (!may_lose_data_) return;
-        std::map<std::pair<std::string, std::int32_t>, const Branch*> last_trims;
-        for (const Branch& branch : scenario_.branches) {
-            if (!trims_near_end(branch.step) || holders_of(scenario_, branch.step).empty())
-                continue;
-            const auto& request = std::get<AdminStep>(branch.step);
-            if (branch.time + plan_.patience / 4 < plan_.end())
-                last_trims[{request.topic, *request.partition}] = &branch;
-        }
-        std::vector<const Branch*> trims;
-        for (const auto& [partition, branch] : last_trims)
-            trims.push_back(branch);
-        for (const Branch* const branch : dice_.some(trims, 1 + dice_.below(2))) {
-            const Duration delay = dice_.between(plan_.patience / 8, plan_.patience / 2);
-            strike_holder(*branch, delay, sim::kind_of(PowerLoss{}));
-        }
-    }
-
-    // A `restore` is skipped until its server has a backup.
-    void add_backups() {
-        const auto restores = [](const Chaos& line) {
-            const FaultKind* const restore = &sim::kind_of(FaultOperation::restore);
-            return std::ranges::count(line.kinds, restore, &ChaosKind::fault) > 0;
-        };
-        if (std::ranges::none_of(scenario_.chaos, restores)) return;
-        const Phase& phase = plan_.busy.front();
-        for (const std::string& name : all_server_names(scenario_)) {
-            const Duration time = dice_.between(phase.from / 2, phase.from + phase.length() / 3);
-            scenario_.timed_faults.push_back(
-                {time,
-                 random_fault(sim::kind_of(FaultOperation::backup), name, instant_fault_time)});
-        }
-    }
-
-private:
-    // The change is in memory after milliseconds, and in a checkpoint only much later.
-    void add_sequel(const Branch& branch, bool loses_power) {
-        const Duration delay = dice_.percent(30)
-                                   ? dice_.magnitude(instant_fault_time, plan_.patience / 16)
-                                   : dice_.between(plan_.patience / 16, plan_.patience / 2);
-        strike_holder(branch, delay, loses_power ? sim::kind_of(PowerLoss{}) : stop_or_crash());
-    }
-
-    // The server ends between two of the next few changes of its files.
-    void interrupt(const Branch& branch, bool loses_power) {
-        const FaultKind& kind = loses_power ? sim::kind_of(PowerLossAt{}) : sim::kind_of(CrashAt{});
-        if (!strike_holder(branch, instant_fault_time, kind)) return;
-        std::vector<FaultArgument>& values = scenario_.timed_faults.back().step.values;
-        values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
-        values.at(1) = dice_.magnitude(1, 16);
-    }
-
-    // A client acts when it is back. The server mostly returns soon, and so gets its role again.
-    // Returns false if the scenario ends first.
-    bool strike_holder(const Branch& branch, Duration delay, const FaultKind& kind) {
-        Duration time = branch.time + delay;
-        if (const auto* const fault = std::get_if<FaultStep>(&branch.step))
-            time = time + fault->lasting.value_or(Duration());
-        if (time >= plan_.end()) return false;
-        const Duration lasting = dice_.magnitude(plan_.patience / 32, plan_.patience);
-        const std::vector<std::string> roles = holders_of(scenario_, branch.step);
-        add_at(time, kind, dice_.pick(roles), lasting);
-        return true;
-    }
-
-    std::vector<Duration> times_of_operator() const {
-        std::vector<Duration> times;
-        for (const Branch& branch : scenario_.branches) {
-            const bool is_of_operator = !std::holds_alternative<FaultStep>(branch.step) &&
-                                        !std::holds_alternative<AddLoadStep>(branch.step) &&
-                                        !std::holds_alternative<SetLoadStep>(branch.step) &&
-                                        !std::holds_alternative<SendStep>(branch.step);
-            if (is_of_operator && branch.time > plan_.patience) times.push_back(branch.time);
-        }
-        return times;
-    }
-
-    // After a clean stop the successor takes over at once, so it is the most frequent.
-    FaultKinds ending_faults() const {
-        FaultKinds kinds(3, &sim::kind_of(FaultOperation::stop));
-        kinds.insert(kinds.end(), 2, &sim::kind_of(Crash{}));
-        if (may_lose_data_) kinds.push_back(&sim::kind_of(PowerLoss{}));
-        return kinds;
-    }
-
-    void cut_off_from_followers(Duration time, const std::string& role, Duration lasting) {
-        const bool is_of_quorum = role == "controller" || role == "ensemble-leader";
-        FaultStep step = random_fault(sim::kind_of(CutOff{}), role, lasting);
-        step.values.at(0) =
-            static_cast<std::int64_t>(is_of_quorum ? PeerRole::controllers : PeerRole::brokers);
-        scenario_.timed_faults.push_back({time, std::move(step)});
-    }
-
-    void add_rare_line(const Phase& phase, ChaosTargets targets, const FaultKinds& choices) {
-        Chaos line{.from = phase.from, .to = phase.to};
-        line.event = rare_event_word;
-        line.is_varied = true;
-        line.percent = dice_.magnitude(3, 24);
-        line.targets = targets;
-        line.at_most = dice_.pick({1, 2, 2, 3});
-        for (const FaultKind* const fault : dice_.some(choices, 2 + dice_.below(4))) {
-            // A few faults outlast a timeout, because only then do the others move on.
-            const Duration longest = dice_.percent(20)
-                                         ? dice_.between(plan_.patience, plan_.patience * 2)
-                                         : dice_.magnitude(plan_.patience / 32, plan_.patience / 3);
-            const bool is_instant = fault->ends_by == FaultEnding::nothing;
-            line.kinds.push_back(
-                {.fault = fault, .lasting_max = is_instant ? instant_fault_time : longest});
-        }
-        add(std::move(line));
-    }
-
-    const FaultKind& stop_or_crash() {
-        return dice_.percent(60) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
-    }
-
-    void add_random_lines(const Phase& phase) {
-        const ChaosTargets main_targets =
-            plan_.has_brokers ? ChaosTargets::brokers : ChaosTargets::ensemble;
-        if (dice_.percent(85))
-            add_line(phase, dice_.percent(75) ? main_targets : ChaosTargets::servers);
-        if (dice_.percent(35))
-            add_line(
-                phase,
-                scenario_.ensemble.empty() ? ChaosTargets::controllers : ChaosTargets::ensemble);
-        if (dice_.percent(50)) add_line(phase, ChaosTargets::members);
-        if (dice_.percent(45))
-            add_line(phase, dice_.percent(85) ? ChaosTargets::clients : ChaosTargets::all);
-    }
-
-    void add_lines_of_features(const Phase& phase) {
+    // These faults have a budget of their own, because few kinds of a seed would belong to them.
+    void strike_features(const Phase& phase) {
         if (scenario_.directories > 1)
             add_own_line(phase, ChaosTargets::brokers, needs_directories);
         if (scenario_.security.is_given && dice_.percent(70))
@@ -518,7 +221,209 @@ private:
                          is_of<FaultPart::security>);
         if (has_store(scenario_) && dice_.percent(70))
             add_own_line(phase, ChaosTargets::brokers, is_of<FaultPart::store>);
-        if (plan_.has(Feature::storms)) add_storm(phase);
+        if (dice_.percent(40))
+            add_own_line(phase, ChaosTargets::clients, [](const FaultKind&) { return true; });
+        if (plan_.has(Feature::storms)) strike_all(dice_.between(phase.from, phase.to));
+        if (plan_.has(Feature::durable_acks))
+            strike_all(plan_.draw_late_moment(dice_), &sim::kind_of(PowerLoss{}));
+        // What a server forgets to store, or loads wrongly, shows only after a restart.
+        if (dice_.percent(30)) strike_all(plan_.draw_late_moment(dice_));
+    }
+
+    // A transition takes a few round trips, so a fault at a random time hardly ever falls into one.
+    // These faults are short, so that many fit into a run, and each causes further transitions.
+    void strike_after_events(const Phase& phase) {
+        for (int left = dice_.pick({0, 0, 1, 1, 2}); left > 0; --left) {
+            const FaultKind& kind =
+                dice_.percent(40) ? ending() : *dice_.pick(kinds_for(ChaosTargets::servers));
+            if (kind.nodes == FaultNodes::none) continue;
+            const std::string event = draw_event();
+            add_event_line(phase, event, {with_duration(kind, plan_.fault_time_max())}).percent =
+                dice_.magnitude(6, 100);
+        }
+        for (const auto& [feature, event] : file_work_events) {
+            if (!plan_.has(feature) || !dice_.percent(kind_of(feature).percent > 30 ? 10 : 35))
+                continue;
+            add_event_line(phase, event, {with_duration(interruption(), plan_.patience / 2)})
+                .percent = dice_.between(30, 100);
+        }
+        if (dice_.percent(50)) return;
+        if (dice_.percent(80))
+            add_rare_line(phase, ChaosTargets::servers, brief_process_faults(may_lose_data_));
+        if (dice_.percent(75))
+            add_rare_line(phase,
+                          dice_.percent(60) ? ChaosTargets::all : ChaosTargets::servers,
+                          brief_link_faults());
+        if (dice_.percent(30))
+            add_rare_line(phase, ChaosTargets::clients, brief_process_faults(false));
+    }
+
+    // A server that holds what a step changes is away meanwhile, ends amid the change, or ends
+    // before a later change has covered a mistake. Each kind of step has the same chance.
+    void strike_around_steps() {
+        std::map<std::pair<std::size_t, std::string_view>, std::vector<const Branch*>> by_kind;
+        for (const Branch& branch : scenario_.branches) {
+            if (branch.time >= plan_.patience && !holders_of(scenario_, branch.step).empty())
+                by_kind[{branch.step.index(), name_of_kind(branch.step)}].push_back(&branch);
+        }
+        for (const auto& [kind, branches] : by_kind) {
+            if (!dice_.percent(50)) continue;
+            const Branch& branch = *(dice_.percent(50) ? branches.back() : dice_.pick(branches));
+            const std::vector<std::string> holders = holders_of(scenario_, branch.step);
+            const std::string& holder = dice_.pick(holders);
+            const std::size_t choice = dice_.below(4);
+            const Duration gap =
+                dice_.magnitude(plan_.patience / (choice == 0 ? 2 : 64), plan_.patience);
+            if (choice == 0) {
+                const Duration absence = gap + dice_.magnitude(plan_.patience / 8, plan_.patience);
+                strike(branch.time - gap, ending(), holder, absence);
+            } else if (choice == 1) {
+                interrupt(branch.time + instant_fault_time, holder);
+            } else {
+                end_briefly(branch.time + gap / 2, ending(), holder);
+            }
+        }
+    }
+
+    // A race of one round trip is then so wide that chance hits it. The end of the run is quick
+    // again.
+    void slow_down(const Phase& phase) {
+        for (const std::string& name : servers_) {
+            if (dice_.percent(75)) {
+                FaultStep step = random_fault(sim::kind_of(SlowLink{}), name, phase.length());
+                step.values = {dice_.magnitude(plan_.patience / 128, plan_.patience / 24)};
+                scenario_.timed_faults.push_back({phase.from, std::move(step)});
+            }
+        }
+    }
+
+    // Each path has a line of its own, so that the shrinker can tell which of them is needed. The
+    // paths of one feature are switched on together, because one can lead to the next.
+    void force_rare_paths() {
+        const FaultKind& kind = sim::kind_of(ForceRarePath{});
+        for (std::int64_t left = plan_.has(Feature::rare_paths) ? dice_.magnitude(2, 16) : 0;
+             left > 0;
+             --left)
+            strike(Duration(), kind, "", plan_.end());
+        std::set<runtime::RarePath> paths;
+        for (const Feature feature : plan_.features) {
+            if (!dice_.percent(40)) continue;
+            for (const auto& [owner, path] : feature_paths) {
+                if (owner == feature) paths.insert(path);
+            }
+        }
+        for (const runtime::RarePath path : paths) {
+            const std::int64_t word = ForceRarePath::first_named + static_cast<std::int64_t>(path);
+            strike(Duration(), kind, "", plan_.end()).values = {word, dice_.between(1, 2)};
+        }
+    }
+
+    // A server reads most of its files only when it starts, and its damage does most harm when the
+    // others then fail, so that it has to lead. The run chooses among the files that exist.
+    void damage_files() {
+        FaultKinds kinds(2, &sim::kind_of(BitRot{}));
+        for (const FaultKind& kind : fault_kinds()) {
+            if (kind.is_damage()) kinds.push_back(&kind);
+        }
+        for (int left = dice_.pick({1, 2, 3}) * (plan_.subject == Feature::damage ? 2 : 1);
+             left > 0;
+             --left) {
+            const std::string& victim = dice_.pick(servers_);
+            const Duration time = plan_.draw_moment(dice_);
+            const Duration gap = dice_.magnitude(plan_.patience / 16, plan_.patience / 2);
+            FaultStep damage = random_fault(*dice_.pick(kinds), victim, instant_fault_time);
+            if (std::ranges::count(scenario_.brokers, victim) > 0 && dice_.percent(35))
+                damage.values.front() = FileChoice{find_file_kind("segment")};
+            scenario_.timed_faults.push_back({time, std::move(damage)});
+            if (dice_.percent(25)) continue;
+            const Duration from = dice_.percent(70) ? time - std::min(time, gap) : time + gap / 2;
+            strike(from, ending(), victim, gap * 2);
+            if (dice_.percent(40)) strike_all(from + dice_.between(Duration(), gap * 4));
+        }
+    }
+
+    // A `restore` is skipped until its server has a backup.
+    void add_backups() {
+        const FaultKind* const restore = &sim::kind_of(FaultOperation::restore);
+        const auto restores = [restore](const TimedFault& fault) {
+            return fault.step.kind == restore;
+        };
+        if (std::ranges::none_of(scenario_.timed_faults, restores)) return;
+        const Phase& phase = plan_.busy.front();
+        for (const std::string& name : servers_)
+            strike(dice_.between(phase.from / 2, phase.from + phase.length() / 3),
+                   sim::kind_of(FaultOperation::backup),
+                   name,
+                   instant_fault_time);
+    }
+
+private:
+    // Returns the step, for the caller to adjust before the next strike.
+    FaultStep& strike(Duration time,
+                      const FaultKind& kind,
+                      const std::string& node,
+                      Duration lasting) {
+        FaultStep step =
+            random_fault(kind,
+                         node,
+                         kind.ends_by == FaultEnding::nothing ? instant_fault_time : lasting);
+        step.values = drawn_values(kind, dice_.next());
+        const std::string& peer = dice_.pick(servers_);
+        if (kind.has_two_nodes() && (kind.others == OthersAllowed::never || dice_.percent(50)))
+            step.nodes.back() = peer;
+        return scenario_.timed_faults.emplace_back(TimedFault{time, std::move(step)}).step;
+    }
+
+    // Often the node is struck again, or its successor, while that is still taking over. A request
+    // that a link holds back then outlives the process that has sent it.
+    void strike_repeatedly(const Phase& phase,
+                           const FaultKinds& kinds,
+                           const std::vector<std::string>& nodes) {
+        Duration time = dice_.between(phase.from, phase.to);
+        const FaultKind& kind = *dice_.pick(kinds);
+        const std::string& node = dice_.pick(nodes);
+        const bool is_long = dice_.percent(45);
+        const Duration lasting = is_long ? dice_.between(plan_.patience, plan_.fault_time_max())
+                                         : dice_.magnitude(plan_.patience / 32, plan_.patience);
+        strike(time, kind, node, lasting);
+        const bool is_load = find_load(scenario_, node) != nullptr;
+        while (dice_.percent(30)) {
+            time = time + dice_.magnitude(lasting / 8, lasting + plan_.patience / 4);
+            if (!is_load && dice_.percent(25)) return interrupt(time, node);
+            end_briefly(time, is_load ? sim::kind_of(Crash{}) : ending(), node);
+        }
+    }
+
+    void end_briefly(Duration time, const FaultKind& kind, const std::string& node) {
+        strike(time, kind, node, dice_.magnitude(plan_.patience / 32, plan_.patience));
+    }
+
+    // All servers end in the same way, at once or one after the other.
+    void strike_all(Duration time, const FaultKind* given = nullptr) {
+        const FaultKind& kind = given == nullptr ? ending() : *given;
+        const bool is_at_once = dice_.percent(60);
+        for (const std::string& name : dice_.some(servers_, SIZE_MAX)) {
+            end_briefly(time, kind, name);
+            if (!is_at_once) time = time + dice_.between(Duration(), plan_.patience / 2);
+        }
+    }
+
+    // The server ends between two of the next few changes of its files.
+    void interrupt(Duration time, const std::string& server) {
+        std::vector<FaultArgument>& values =
+            strike(time, interruption(), server, plan_.patience / 2).values;
+        values.at(0) = static_cast<std::int64_t>(CountedStep::disk_change);
+        values.at(1) = dice_.magnitude(1, 32);
+    }
+
+    const FaultKind& ending() {
+        if (may_lose_data_ && dice_.percent(40)) return sim::kind_of(PowerLoss{});
+        return dice_.percent(55) ? sim::kind_of(FaultOperation::stop) : sim::kind_of(Crash{});
+    }
+
+    const FaultKind& interruption() {
+        return may_lose_data_ && dice_.percent(60) ? sim::kind_of(PowerLossAt{})
+                                                   : sim::kind_of(CrashAt{});
     }
 
     // Returns each kind that fits the targets, as often as its weight says.
@@ -532,84 +437,47 @@ private:
         return kinds;
     }
 
-    ChaosKind with_duration(const FaultKind& fault) {
-        ChaosKind kind{.fault = &fault};
-        if (fault.ends_by == FaultEnding::nothing) {
-            kind.lasting_max = instant_fault_time;
-        } else if (dice_.percent(15)) {
-            kind.is_past_timeout = true;
-        } else if (dice_.percent(40)) {
-            kind.lasting_max = dice_.magnitude(plan_.patience / 32, plan_.patience / 2);
-        } else {
-            kind.lasting_max = dice_.between(plan_.patience, plan_.fault_time_max());
-        }
-        return kind;
+    ChaosKind with_duration(const FaultKind& fault, Duration longest) {
+        const bool is_instant = fault.ends_by == FaultEnding::nothing;
+        return {
+            .fault = &fault,
+            .lasting_max = is_instant ? instant_fault_time : dice_.magnitude(longest / 8, longest)};
     }
 
-    // The line attempts about `count` faults, of up to `kind_count` kinds.
-    Chaos line_of(const Phase& phase,
-                  const FaultKinds& choices,
-                  std::size_t kind_count,
-                  std::int64_t count) {
-        Chaos line{.from = phase.from, .to = phase.to};
-        line.is_varied = true;
-        for (const FaultKind* const fault : dice_.some(choices, kind_count)) {
-            if (std::ranges::count(line.kinds, fault, &ChaosKind::fault) == 0)
-                line.kinds.push_back(with_duration(*fault));
-        }
-        const std::int64_t rate =
-            count * 1'000'000 / phase.length().milliseconds() / std::ssize(line.kinds);
-        for (ChaosKind& kind : line.kinds)
-            kind.per_thousand_seconds = std::max<std::int64_t>(rate, 1);
-        return line;
+    Chaos& add_event_line(const Phase& phase,
+                          std::string_view event,
+                          std::vector<ChaosKind> kinds) {
+        return scenario_.chaos.emplace_back(Chaos{.from = phase.from,
+                                                  .to = phase.to,
+                                                  .is_varied = true,
+                                                  .event = std::string(event),
+                                                  .kinds = std::move(kinds),
+                                                  .at_most = dice_.pick({1, 2, 2, 3})});
     }
 
-    void add(Chaos line) {
-        if (!targets_of(line, scenario_).empty()) scenario_.chaos.push_back(std::move(line));
-    }
-
-    void add_line(const Phase& phase, ChaosTargets targets) {
-        const std::size_t kind_count = 1 + dice_.below(6);
-        const std::int64_t at_most = dice_.pick({1, 1, 2, 2, 3});
-        // The limit lets about this many faults through.
-        const std::int64_t fitting = 1 + at_most * phase.length().milliseconds() /
-                                             (plan_.patience + settling_time).milliseconds();
-        const std::int64_t count = dice_.between(2, fitting + 1);
-        Chaos line = line_of(phase, kinds_for(targets), kind_count, count);
+    // A few faults outlast a timeout, because only then do the others move on.
+    void add_rare_line(const Phase& phase, ChaosTargets targets, const FaultKinds& choices) {
+        std::vector<ChaosKind> kinds;
+        for (const FaultKind* const fault : dice_.some(choices, 2 + dice_.below(4)))
+            kinds.push_back(
+                with_duration(*fault,
+                              dice_.percent(20) ? plan_.fault_time_max() : plan_.patience / 3));
+        Chaos& line = add_event_line(phase, rare_event_word, std::move(kinds));
+        line.percent = dice_.magnitude(3, 24);
         line.targets = targets;
-        line.at_most = at_most;
-        line.is_paired = dice_.percent(20);
-        add(std::move(line));
     }
 
-    // Gives the faults of one feature a budget of their own.
     void add_own_line(const Phase& phase, ChaosTargets targets, bool (*belongs)(const FaultKind&)) {
         FaultKinds kinds = kinds_for(targets);
         std::erase_if(kinds, [&](const FaultKind* kind) { return !belongs(*kind); });
-        const std::size_t kind_count = 1 + dice_.below(3);
-        Chaos line = line_of(phase, kinds, kind_count, dice_.magnitude(2, 6));
+        Chaos& line = add_event_line(phase, "", {});
         line.targets = targets;
-        line.at_most = dice_.pick({1, 2, 3});
-        add(std::move(line));
-    }
-
-    // In a part of the phase, any number of servers may be down or cut off at once.
-    void add_storm(const Phase& phase) {
-        const Duration from = dice_.between(phase.from, phase.from + phase.length() / 2);
-        const Phase storm{from, dice_.between(from + plan_.patience, phase.to)};
-        FaultKinds kinds = kinds_for(ChaosTargets::servers);
-        std::erase_if(kinds, [](const FaultKind* kind) {
-            return kind->part != FaultPart::process && kind->part != FaultPart::network;
-        });
-        const std::size_t kind_count = 2 + dice_.below(5);
-        const bool is_together = dice_.percent(40);
-        Chaos line = line_of(storm,
-                             kinds,
-                             kind_count,
-                             is_together ? dice_.between(2, 4) : dice_.between(4, 12));
-        line.is_together = is_together;
-        line.at_most = dice_.between(2, std::ssize(all_server_names(scenario_)));
-        add(std::move(line));
+        for (const FaultKind* const fault : dice_.some(kinds, 1 + dice_.below(3))) {
+            if (std::ranges::count(line.kinds, fault, &ChaosKind::fault) > 0) continue;
+            line.kinds.push_back(with_duration(*fault, plan_.fault_time_max()));
+            line.kinds.back().per_thousand_seconds =
+                1 + dice_.between(1, 3) * 1'000'000 / phase.length().milliseconds();
+        }
     }
 
     std::string draw_event() {
@@ -622,155 +490,69 @@ private:
                                                  : dice_.pick(event_words());
     }
 
-    void add_triggered_line(const Phase& phase) {
-        FaultKinds kinds = kinds_for(ChaosTargets::servers);
-        const bool are_of_processes = dice_.percent(40);
-        std::erase_if(kinds, [&](const FaultKind* kind) {
-            return are_of_processes ? kind->part != FaultPart::process
-                                    : kind->nodes == FaultNodes::none;
-        });
-        Chaos line{.from = phase.from, .to = phase.to};
-        line.event = draw_event();
-        line.is_varied = true;
-        line.percent = dice_.magnitude(6, 100);
-        line.kinds = {with_duration(*dice_.pick(kinds))};
-        line.at_most = dice_.pick({1, 1, 2});
-        add(std::move(line));
-    }
-
-    // Returns the roles of servers, each as often as loads depend on it.
-    std::vector<std::string> server_roles() const {
-        std::vector<std::string> roles;
-        if (!scenario_.ensemble.empty()) roles.emplace_back("ensemble-leader");
-        if (scenario_.is_zookeeper_mode) roles.insert(roles.end(), 3, "controller");
-        if (!scenario_.controllers.empty()) roles.emplace_back("controller");
-        for (const LoadSpec& load : scenario_.loads) {
-            if (const auto* const member = std::get_if<MemberLoad>(&load.work))
-                roles.push_back("coordinator(" + member->group + ")");
-            if (transactions_of(load) != nullptr)
-                roles.push_back("transaction-coordinator(" + load.client + ")");
-            if (std::holds_alternative<ProduceLoad>(load.work) ||
-                std::holds_alternative<WorkerLoad>(load.work))
-                roles.push_back("leader(" + load.topic + "-0)");
-        }
-        return roles;
-    }
-
-    // Returns the loads that a server must fence when they have been away for too long.
-    std::vector<std::string> fenced_loads() const {
-        std::vector<std::string> names;
-        for (const LoadSpec& load : scenario_.loads) {
-            if (transactions_of(load) != nullptr || !group_of_load(load).empty() ||
-                std::holds_alternative<SessionLoad>(load.work))
-                names.push_back(load.client);
-        }
-        return names;
-    }
-
-    void add_at(Duration time, const FaultKind& kind, const std::string& node, Duration lasting) {
-        FaultStep step = random_fault(kind, node, lasting);
-        step.values = drawn_values(kind, dice_.next());
-        scenario_.timed_faults.push_back({time, std::move(step)});
-    }
-
-    // A random target seldom is the one node whose loss matters most. Often its successor is struck
-    // too, while that is still taking over.
-    void add_failover(const Phase& phase) {
-        FaultKinds kinds = kinds_for(ChaosTargets::servers);
-        std::erase_if(kinds, [](const FaultKind* kind) {
-            const bool is_plain =
-                kind->part == FaultPart::process || kind->part == FaultPart::network;
-            return !is_plain || kind->others == OthersAllowed::never;
-        });
-        const std::vector<std::string> roles = server_roles();
-        const std::string& role = dice_.pick(roles);
-        Duration time = dice_.between(phase.from, phase.to);
-        for (int left = dice_.pick({1, 1, 2, 3}); left > 0 && time < phase.to; --left) {
-            const Duration lasting = dice_.magnitude(plan_.patience / 16, plan_.fault_time_max());
-            add_at(time, *dice_.pick(kinds), role, lasting);
-            time = time + dice_.magnitude(plan_.patience / 16, plan_.patience * 2);
-        }
-    }
-
-    // The server loses the quorum, but keeps its clients, while its successor already works.
-    void add_deposed_leader(const Phase& phase) {
-        if (scenario_.controllers.empty() && scenario_.ensemble.empty()) return;
-        const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
-        const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
-        const std::vector<std::string> roles = server_roles();
-        scenario_.timed_faults.push_back(
-            {time, random_fault(sim::kind_of(CutOff{}), dice_.pick(roles), lasting)});
-    }
-
-    // The broker is back before its session has ended, so that it may never seem to be gone.
-    void add_quick_return(const Phase& phase) {
-        if (!plan_.has_brokers) return;
-        const bool loses_power = may_lose_data_ && dice_.percent(80);
-        const FaultKind& kind = loses_power ? sim::kind_of(PowerLoss{}) : sim::kind_of(Crash{});
-        const Duration time = dice_.between(phase.from, phase.to - plan_.patience);
-        add_at(time, kind, dice_.pick(scenario_.brokers), plan_.patience / 32);
-    }
-
-    // The node, or one of its requests, comes back when the others have gone on without it.
-    void add_zombie(const Phase& phase, const std::vector<std::string>& nodes) {
-        if (nodes.empty()) return;
-        const FaultKind* const kind = dice_.pick({&sim::kind_of(Pause{}),
-                                                  &sim::kind_of(Pause{}),
-                                                  &sim::kind_of(CutOff{}),
-                                                  &sim::kind_of(Clog{}),
-                                                  &sim::kind_of(StallConnections{}),
-                                                  &sim::kind_of(StallConnections{}),
-                                                  &sim::kind_of(HoldMessage{})});
-        const Duration lasting = dice_.between(plan_.patience, plan_.fault_time_max());
-        const Duration time = dice_.between(phase.from, phase.to - lasting);
-        const std::string& node = dice_.pick(nodes);
-        add_at(time, *kind, node, lasting);
-        // A request that is held back can also outlive the process that has sent it.
-        const bool is_held =
-            kind == &sim::kind_of(StallConnections{}) || kind == &sim::kind_of(HoldMessage{});
-        if (!is_held || dice_.percent(50)) return;
-        const Duration delay = dice_.between(lasting / 8, lasting / 2);
-        add_at(time + delay,
-               sim::kind_of(Crash{}),
-               node,
-               dice_.magnitude(lasting / 64, lasting / 2));
-    }
-
     const Plan& plan_;
     Dice& dice_;
     Scenario& scenario_;
-    const bool may_lose_data_;  // without such faults, no loss is excused
+    const std::vector<std::string> servers_;
+    const bool may_lose_data_;
 };
 
 }  // namespace
 
 void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
-    FaultDrawer drawer(plan, dice, scenario);
+    Adversary adversary(plan, dice, scenario);
+    adversary.force_rare_paths();
     for (const Phase& phase : plan.busy) {
-        if (plan.has(Feature::rare_paths)) drawer.add_rare_paths(phase);
-        drawer.add_faults(phase);
-        drawer.add_interruptions(phase);
+        if (plan.subject && dice.percent(50)) adversary.slow_down(phase);
+        adversary.strike_at_random(phase);
+        adversary.strike_features(phase);
+        adversary.strike_after_events(phase);
     }
-    if (plan.has_any({Feature::snapshots, Feature::voters}) && dice.percent(30))
-        drawer.add_long_absence();
-    if (dice.percent(25)) drawer.add_late_restarts();
-    if (plan.has_cleanup() && dice.percent(35)) drawer.add_rebuilt_replica();
-    const bool has_replicas = plan.has(Feature::replication);
-    if (has_replicas && dice.percent(plan.has(Feature::deleted_records) ? 60 : 25))
-        drawer.add_absentee();
-    drawer.add_paths_of_features();
-    drawer.add_backups();
-    if (dice.percent(25)) drawer.add_short_terms();
-    if (plan.has_brokers && dice.percent(30)) drawer.add_failovers_amid_steps();
-    // The other scenarios keep the steady progress that some bugs need.
-    const bool strikes_transitions = dice.percent(50);
-    for (const Phase& phase : plan.busy) {
-        if (strikes_transitions) drawer.add_lines_of_rare_events(phase);
-    }
-    if (dice.percent(60)) drawer.add_sequels();
-    if (dice.percent(70)) drawer.add_power_losses_after_requests();
-    if (dice.percent(80)) drawer.add_power_losses_after_trims();
+    adversary.strike_around_steps();
+    if (plan.has(Feature::damage)) adversary.damage_files();
+    adversary.add_backups();
+    std::erase_if(scenario.chaos, [&](const Chaos& line) {
+        return line.kinds.empty() || targets_of(line, scenario).empty();
+    });
+    std::erase_if(scenario.timed_faults, [&](const TimedFault& one) {
+        return one.time >= plan.end() ||
+               (one.step.nodes.size() == 2 && one.step.nodes[0] == one.step.nodes[1]);
+    });
     std::ranges::stable_sort(scenario.timed_faults, {}, &TimedFault::time);
+}
+
+// One voter and one broker are dead, paused, deaf or mute, or have a hung disk or reactor. The
+// table of docs/reference/settling.md has the faults that are left out, because they are known
+// outages.
+void draw_frozen_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
+    if (!plan.is_frozen) return;
+    const FaultKinds kinds{&sim::kind_of(Crash{}),
+                           &sim::kind_of(Pause{}),
+                           &sim::kind_of(CutOff{}),
+                           &sim::kind_of(CutOff{}),
+                           &sim::kind_of(StallDisk{}),
+                           &sim::kind_of(Busy{})};
+    const bool may_lose_only_brokers = !scenario.is_zookeeper_mode && scenario.release.empty() &&
+                                       !plan.has_any({Feature::transactions,
+                                                      Feature::share_groups,
+                                                      Feature::tiers,
+                                                      Feature::combined_nodes});
+    const auto freeze = [&](const std::string& node, bool is_broker) {
+        FaultStep step = random_fault(*dice.pick(kinds), node, plan.patience * 2);
+        if (step.kind != &sim::kind_of(CutOff{})) return scenario.frozen_faults.push_back(step);
+        const std::int64_t direction = dice.between(0, 2);
+        const bool is_partial = is_broker && may_lose_only_brokers && dice.percent(40);
+        for (const PeerRole peers : {PeerRole::brokers, PeerRole::controllers, PeerRole::clients}) {
+            step.values = {static_cast<std::int64_t>(peers), direction};
+            if (!is_partial || peers == PeerRole::brokers) scenario.frozen_faults.push_back(step);
+        }
+    };
+    const bool has_failover = scenario.controllers.size() > 2 && dice.percent(50);
+    if (scenario.controllers.size() > 2) freeze(has_failover ? "controller" : "follower", false);
+    if (scenario.ensemble.size() > 2)
+        freeze(dice.pick({"ensemble-leader", "ensemble-follower"}), false);
+    if (scenario.brokers.size() > 1 && (!has_failover || outlasts_failover(scenario)))
+        freeze(dice.pick(scenario.brokers), true);
 }
 
 }  // namespace glasslog::sim::fuzz

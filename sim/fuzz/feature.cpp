@@ -161,7 +161,7 @@ constexpr FeatureKind feature_table[]{
     {.feature = Feature::durable_acks,
      .name = "durable-acks",
      .about = "a server has lost power while acknowledgements were durable",
-     .percent = 15},
+     .percent = 35},
     {.feature = Feature::quiet,
      .name = "quiet",
      .about = "a minute has passed in which no record was produced",

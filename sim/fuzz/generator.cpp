@@ -4,6 +4,7 @@
 #include "sim/fuzz/stages.hpp"
 #include "sim/language/server_properties.hpp"
 #include "sim/language/setup.hpp"
+#include "sim/mistakes/mistakes.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -29,13 +30,16 @@ constexpr GeneratorStage work_stages[]{{"topics", draw_topics},
                                        {"security", draw_security},
                                        {"steps", draw_steps}};
 
-constexpr GeneratorStage fault_stages[]{{"faults", draw_faults}, {"disasters", draw_disasters}};
+constexpr GeneratorStage fault_stages[]{{"faults", draw_faults}, {"frozen", draw_frozen_faults}};
 
-// Guests have no credentials for the users that a generated scenario invents.
-Plan draw_plan_for_guests(std::optional<Feature> focus, Dice& dice) {
-    Plan plan = draw_plan(focus, dice);
+// Guests have no credentials for the users that a generated scenario invents. They are too slow for
+// a dense scenario, and have ended before the frozen phase.
+Plan draw_plan_for_guests(Turn turn, Dice& dice) {
+    turn.is_dense = false;
+    Plan plan = draw_plan(turn, dice);
     for (int left = 100; !plan.has_brokers && left > 0; --left)
-        plan = draw_plan(focus, dice);
+        plan = draw_plan(turn, dice);
+    plan.is_frozen = false;
     plan.features.erase(Feature::security);
     return plan;
 }
@@ -74,10 +78,10 @@ Duration first_election_time(const Scenario& scenario) {
     return Duration::milliseconds(time.milliseconds());
 }
 
-std::string title_of(const Recipe& recipe) {
-    const std::string title = fmt::format("Generated from seed {}", recipe.seed);
-    if (!recipe.focus) return title;
-    return fmt::format("{}, with a focus on {}", title, kind_of(*recipe.focus).name);
+std::string title_of(std::uint64_t seed, const Turn& turn) {
+    const std::string title = fmt::format("Generated from seed {}", seed);
+    if (!turn.focus) return title;
+    return fmt::format("{}, with a focus on {}", title, kind_of(*turn.focus).name);
 }
 
 std::string description_of(const Plan& plan) {
@@ -98,12 +102,16 @@ std::string unused_name(const Scenario& setup, std::string_view prefix) {
 
 Expected<Scenario, InputError> generate(const Recipe& recipe) {
     Dice plan_dice(recipe.seed, "plan");
-    Plan plan = (recipe.guests ? draw_plan_for_guests : draw_plan)(recipe.focus, plan_dice);
+    const Turn turn = turn_of(recipe.seed, recipe.foci);
+    Plan plan = (recipe.guests ? draw_plan_for_guests : draw_plan)(turn, plan_dice);
     Scenario scenario;
-    scenario.title = title_of(recipe);
+    scenario.title = title_of(recipe.seed, turn);
     scenario.about = description_of(plan);
     scenario.seed = recipe.seed;
-    scenario.mistake = recipe.mistake;
+    const Mistake* const mistake = mistake_named(recipe.mistake);
+    if (mistake != nullptr && mistake->fits(Simulation::scenario))
+        scenario.mistake = recipe.mistake;
+    scenario.has_gate = plan.is_strict;
     const auto draw = [&](const GeneratorStage& stage) {
         Dice dice(recipe.seed, stage.name);
         stage.draw(plan, dice, scenario);

@@ -1,8 +1,8 @@
 #pragma once
 
 // Draws a whole scenario from a seed: the cluster, its settings, topics and loads, the steps of an
-// operator, and faults. The scenario names no property, because all that apply are checked, and the
-// model of Kafka's promises decides what may be lost. Decision 0036 has the reasons for the design.
+// operator, and faults. The scenario names no property, because all that apply are checked. Most
+// scenarios are strict, so that nothing may be lost. Decision 0036 has the reasons for the design.
 
 #include "core/base/errors.hpp"
 #include "core/base/expected.hpp"
@@ -11,16 +11,16 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
+#include <vector>
 
 namespace glasslog::sim::fuzz {
 
 // Within one build, equal recipes give equal scenarios.
 struct Recipe {
     std::uint64_t seed = 1;
-    std::optional<Feature> focus = {};  // a feature that the scenario must have
-    std::string mistake = {};           // a name from sim/mistakes, to test the search itself
+    std::vector<Feature> foci = {};  // the scenario has one of these features; empty: any
+    std::string mistake = {};        // a name from sim/mistakes, to test the search itself
 
     // If this is set, its guests and topics join the scenario, which then has brokers and no
     // security.

@@ -8,6 +8,9 @@ namespace {
 
 constexpr Duration patience_min = Duration::milliseconds(600);
 
+// A few strict runs become wild although the gate has admitted each of their faults.
+constexpr std::size_t wild_percent = 8;
+
 Coordination draw_coordination(std::optional<Feature> focus, Dice& dice) {
     if (focus && kind_of(*focus).needs != Coordination::any) return kind_of(*focus).needs;
     std::size_t percent = 0;
@@ -28,23 +31,26 @@ constexpr std::pair<Feature, Feature> companions[]{
     {Feature::share_groups, Feature::deleted_records},
     {Feature::deleted_records, Feature::transactions},
     {Feature::damage, Feature::snapshots},
+    {Feature::damage, Feature::replication},
     {Feature::durable_acks, Feature::transactions},
     {Feature::voters, Feature::snapshots}};
 
 // Most scenarios have few features, which then work hard, and some have many (Groce and others,
 // "Swarm Testing", 2012).
-Features draw_features(std::optional<Feature> focus, Coordination coordination, Dice& dice) {
-    const std::size_t quarters = dice.pick<std::size_t>({2, 3, 4, focus ? 4U : 8U});
+Features draw_features(Turn turn, Coordination coordination, Dice& dice) {
+    const std::size_t quarters =
+        turn.is_dense ? 1 + dice.below(3) : dice.pick<std::size_t>({3, 4, 4, 8});
     Features features;
     for (const FeatureKind& kind : feature_kinds()) {
         if (kind.needs != Coordination::any && kind.needs != coordination) continue;
-        const bool is_basic = kind.percent > 50;
+        const bool is_basic = kind.percent >= 35;
         if (dice.percent(is_basic ? kind.percent : kind.percent * quarters / 4))
             features.insert(kind.feature);
     }
-    if (focus) features.insert(*focus);
+    if (turn.focus) features.insert(*turn.focus);
     for (const auto& [feature, companion] : companions) {
-        if (features.contains(feature) && dice.percent(20)) features.insert(companion);
+        if (features.contains(feature) && dice.percent(feature == turn.focus ? 40 : 20))
+            features.insert(companion);
     }
     return features;
 }
@@ -77,8 +83,9 @@ void draw_phases(Dice& dice, Plan& plan) {
                              : dice.magnitude(patience_min, patience_max);
     const Duration from =
         dice.percent(8) ? Duration() : dice.between(plan.patience / 2, plan.patience * 3 / 2);
-    const std::int64_t rounds_max = is_quiet ? 3 : dice.percent(96) ? 6 : 16;
-    const Duration length = plan.patience * dice.between(is_quiet ? 2 : 3, rounds_max);
+    std::int64_t rounds = plan.subject ? dice.between(6, 14) : dice.between(3, 6);
+    if (is_quiet) rounds = dice.between(2, 3);
+    const Duration length = plan.patience * rounds;
     plan.busy = {{from, from + length}};
     if (!is_quiet) return;
     const Duration rest_max = Duration::seconds(dice.percent(95) ? 80 : 640);
@@ -128,18 +135,22 @@ Duration Plan::draw_late_moment(Dice& dice) const {
     return dice.between(end() - busy.back().length() / 2, end() - patience / 2);
 }
 
-Plan draw_plan(std::optional<Feature> focus, Dice& dice) {
-    const Coordination coordination = draw_coordination(focus, dice);
+Plan draw_plan(Turn turn, Dice& dice) {
+    const Coordination coordination = draw_coordination(turn.focus, dice);
     Plan plan;
-    plan.features = draw_features(focus, coordination, dice);
-    if (coordination == Coordination::zookeeper) choose_use_of_ensemble(focus, dice, plan);
+    plan.features = draw_features(turn, coordination, dice);
+    if (turn.is_dense) plan.subject = turn.focus;
+    if (coordination == Coordination::zookeeper) choose_use_of_ensemble(turn.focus, dice, plan);
+    plan.is_strict = !dice.percent(wild_percent);
+    plan.is_frozen = plan.is_strict && plan.has_brokers && dice.percent(50);
     draw_phases(dice, plan);
     const bool needs_segments = plan.has_any({Feature::compaction, Feature::tiers});
     const std::int64_t batch_count =
-        dice.magnitude(needs_segments ? 32 : 16, dice.percent(97) ? 64 : 512);
+        dice.magnitude(needs_segments ? 32 : 16, dice.percent(97) ? 64 : 512) *
+        (plan.subject ? 2 : 1);
     const std::int64_t busy_ms = plan.busy.front().length().milliseconds() * std::ssize(plan.busy);
     plan.gap = Duration::milliseconds(busy_ms / batch_count + 1);
-    plan.has_safe_defaults = plan.has(Feature::durable_acks) && dice.percent(60);
+    plan.has_safe_defaults = plan.has(Feature::durable_acks) && dice.percent(75);
     return plan;
 }
 

@@ -7,6 +7,7 @@
 // the patience or fractions of the end, and the number of batches is a budget.
 
 #include "sim/fuzz/feature.hpp"
+#include "sim/fuzz/subjects.hpp"
 #include "sim/search/dice.hpp"
 
 #include <initializer_list>
@@ -28,6 +29,9 @@ struct Phase {
 
 struct Plan {
     Features features;
+    std::optional<Feature> subject;  // only a dense scenario has one
+    bool is_strict = true;           // otherwise faults and steps may leave Kafka's promises
+    bool is_frozen = false;          // it ends with the frozen phase
     bool has_brokers = true;         // otherwise the cluster is only a ZooKeeper ensemble
     bool has_safe_defaults = false;  // then no flush setting weakens the durable acknowledgements
     Duration patience;               // about how long a node waits before it gives up on another
@@ -68,7 +72,7 @@ struct Plan {
     bool has_cleanup() const;
 };
 
-// The plan has the feature `focus`, and fewer others than usual.
-Plan draw_plan(std::optional<Feature> focus, Dice& dice);
+// The plan has the focus of the turn, and fewer other features than usual.
+Plan draw_plan(Turn turn, Dice& dice);
 
 }  // namespace glasslog::sim::fuzz

@@ -214,6 +214,7 @@ constexpr UsualSetting usual_settings[]{
     {settings::broker_session_timeout.key},
     {settings::replica_lag_time_max.key},
     {settings::replica_socket_timeout.key},
+    {settings::disk_stall_timeout.key},
     {settings::controller_quorum_fetch_timeout.key},
     {settings::controller_quorum_election_timeout.key},
     {settings::controller_quorum_election_backoff_max.key},

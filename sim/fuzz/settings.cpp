@@ -45,6 +45,7 @@ Definitions drawable_settings(config::Resource resource, const Plan& plan) {
     Definitions found;
     for (const config::Definition& setting : config::all_definitions()) {
         if (plan.has_safe_defaults && is_flush_setting(setting.key)) continue;
+        if (plan.is_strict && setting.key == settings::unclean_leader_election_enable.key) continue;
         if (setting.resource == resource && can_draw(rule_of(setting), plan))
             found.push_back(&setting);
     }
@@ -174,7 +175,8 @@ TopicSpec draw_bare_topic(const Plan& plan, Dice& dice, const Scenario& setup) {
         dice.percent(80) ? std::min(most, 3) : static_cast<std::int32_t>(dice.between(1, most));
     if (topic.replicas > 1 && dice.percent(70))
         put(topic.configs, settings::min_insync_replicas.key, "2");
-    if (dice.percent(10)) put(topic.configs, settings::unclean_leader_election_enable.key, "true");
+    if (!plan.is_strict && dice.percent(60))
+        put(topic.configs, settings::unclean_leader_election_enable.key, "true");
     // A log that is synced at once keeps its promises through every power loss.
     if (dice.percent(15)) put(topic.configs, settings::flush_messages.key, "1");
     return topic;
@@ -274,8 +276,9 @@ Settings draw_topic_change(const Plan& plan, Dice& dice, const Scenario& setup, 
         tuner.set(settings::remote_storage_enable.key,
                   config::value_in(values, settings::remote_storage_enable) ? "false" : "true");
     } else if (choice < 4) {
-        tuner.draw(dice.pick(
-            {settings::min_insync_replicas.key, settings::unclean_leader_election_enable.key}));
+        tuner.draw(plan.is_strict || dice.percent(50)
+                       ? settings::min_insync_replicas.key
+                       : settings::unclean_leader_election_enable.key);
     } else {
         const std::size_t count = 1 + dice.below(3);
         for (const auto* const setting :

@@ -19,7 +19,7 @@ void draw_loads(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_security(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario);
 void draw_faults(const Plan& plan, Dice& dice, Scenario& scenario);
-void draw_disasters(const Plan& plan, Dice& dice, Scenario& scenario);
+void draw_frozen_faults(const Plan& plan, Dice& dice, Scenario& scenario);
 
 // Returns steps that do the same to the topic many times. Their times count from 0.
 std::vector<Branch> draw_routine(const Plan& plan,

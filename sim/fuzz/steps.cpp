@@ -589,8 +589,10 @@ std::vector<EpisodeKind> draw_episode_kinds(const Plan& plan, Dice& dice) {
     std::map<std::optional<Feature>, std::vector<EpisodeKind>> by_feature;
     for (const EpisodeKind& kind : episode_table)
         by_feature[kind.feature].push_back(kind);
-    for (const AdminKind& kind : admin_kinds())
-        by_feature[feature_of(kind)].push_back({.feature = feature_of(kind), .admin = &kind});
+    for (const AdminKind& kind : admin_kinds()) {
+        if (!plan.is_strict || kind.operation != AdminOperation::elect_unclean)
+            by_feature[feature_of(kind)].push_back({.feature = feature_of(kind), .admin = &kind});
+    }
     for (const auto& [feature, own] : by_feature) {
         if (feature ? !plan.has(*feature) : dice.percent(45)) continue;
         const std::vector<EpisodeKind> swarm = dice.some(own, 1 + dice.below(own.size()));
@@ -784,7 +786,8 @@ void draw_steps(const Plan& plan, Dice& dice, Scenario& scenario) {
         const Duration begin = dice.between(first.from, first.from + first.length() / 4);
         agenda.plan(begin, drawer.upgrade());
     }
-    const std::multimap<Duration, EpisodeKind> episodes = draw_episodes(plan, dice, scenario);
+    std::multimap<Duration, EpisodeKind> episodes = draw_episodes(plan, dice, scenario);
+    if (plan.subject) episodes.merge(draw_episodes(plan, dice, scenario));
     for (const Phase& phase : plan.busy) {
         for (auto at = episodes.lower_bound(phase.from); at != episodes.lower_bound(phase.to);
              ++at) {

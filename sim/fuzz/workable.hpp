@@ -14,6 +14,11 @@ namespace glasslog::sim::fuzz {
 // Returns the lower values with which the settings of the cluster keep their relations.
 Settings corrections_for(const Scenario& setup);
 
+// True if the session of a broker lasts until it has found the successor of a silent controller.
+// Otherwise the successor fences all brokers, and the last member of an ISR can be one that is
+// away.
+bool outlasts_failover(const Scenario& setup);
+
 // True if the controller would let a topic with the settings `before` have those of `topic`.
 bool is_accepted(const Scenario& setup, const TopicSpec& topic, const Settings& before = {});
 

@@ -30,7 +30,7 @@ bool may_be_at_latest(const ApplicationView& owner,
                       const Ownership& ownership,
                       const Promises& promises) {
     if (!owner.has_started_at_latest) return false;
-    if (partition.has_mixed_topics || promises.damage(partition.name)) return true;
+    if (partition.has_mixed_topics) return true;
     const Offset log_start = promises.log_start(partition.name);
     const bool has_position = ownership.next != no_offset;
     if (has_position && !owner.writes) return ownership.next < log_start;

@@ -73,7 +73,8 @@ bool may_start_over(const Promises& promises,
             const auto& before = seen->second[i - 1];
             const auto& after = seen->second[i];
             if (after.offset > before.offset) continue;
-            if (!promises.loss_since(partition, std::min(before.sent_at, after.sent_at))) --left;
+            if (!promises.was_deleted_since(partition, std::min(before.sent_at, after.sent_at)))
+                --left;
         }
     }
     return left > 0;
@@ -208,10 +209,9 @@ void History::move_consumer(const std::string& name,
     const auto seen = consumer.seen.find(partition);
     const Instant since =
         seen == consumer.seen.end() ? Instant() : std::min(seen->second.back().sent_at, sent_at);
-    const auto reason = promises_.loss_since(partition, since);
-    if (reason && is_intended(*reason)) return;
+    if (promises_.was_deleted_since(partition, since)) return;
     if (due) ++consumer.gaps;
-    std::string excuse = is_rewind ? name + " forgets its position" : excuse_for(reason);
+    std::string excuse = is_rewind ? name + " forgets its position" : "";
     if (excuse.empty() && to < from && may_start_over(promises_, consumer, partition, to))
         excuse = excuse_for(LossReason::topic_deleted);
     keep_worse(consumer.misstep,

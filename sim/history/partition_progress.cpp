@@ -68,16 +68,10 @@ void PartitionProgress::add_gaps(Offset to, const GroupInput& input, Gaps& gaps)
     }
 }
 
-// A position that was taken before a loss lies behind the records that get the lost offsets.
 Bypass PartitionProgress::bypass_at(Offset offset, const GroupInput& input) const {
     const PartitionFate& fate = input.promises.of(input.partition);
     if (flag_at(reset_over_, offset) != nullptr) return Bypass::latest;
-    if (offset < fate.log_start) return Bypass::deleted;
-    if (input.is_read_committed && fate.facts_at(offset).may_have_lost_marker) return Bypass::lost;
-    const bool is_lost = std::ranges::any_of(fate.losses, [offset](const Loss& loss) {
-        return !is_intended(loss.reason) && loss.from <= offset && offset < loss.to;
-    });
-    return is_lost || fate.corruption ? Bypass::lost : Bypass::unexplained;
+    return offset < fate.log_start ? Bypass::deleted : Bypass::unexplained;
 }
 
 }  // namespace glasslog::sim

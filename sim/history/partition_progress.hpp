@@ -17,7 +17,6 @@ enum class Bypass : std::uint8_t {
     unexplained,
     deleted,  // it was below the log start
     latest,   // auto.offset.reset has moved the position to the end of the log
-    lost,     // another record has had its offset, or the marker that has aborted it is lost
 };
 
 // A partition as one group reads it.

@@ -71,10 +71,8 @@ private:
         }
     }
 
-    // An application sends such a record again, and then has it twice. A meddler can replay a
-    // request or change the error in a response.
+    // An application sends such a record again, and then has it twice.
     void see_stored_failure(const TopicPartition& partition, const AuditedRecord& record) {
-        const bool is_forged = history_.promises().of_topic(partition.topic).has_forged_records;
         keep_worse(audit_.stored_failure,
                    Evidence{.text = fmt::format("record {} of {} has certainly failed, but is at "
                                                 "{} offset {}",
@@ -82,8 +80,7 @@ private:
                                                 name_,
                                                 partition.text(),
                                                 record.offset),
-                            .affected = place(partition, record.offset),
-                            .excuse = is_forged ? excuse_for(LossReason::meddling) : ""});
+                            .affected = place(partition, record.offset)});
     }
 
     void see_duplicate(const TopicPartition& partition, const AuditedRecord& copy) {
@@ -133,27 +130,9 @@ private:
         const PartitionFate& fate = history_.promises().of(record.partition);
         if (fate.log_start > Offset(0)) return LossReason::below_log_start;
         if (fate.compacted_end > Offset(0)) return LossReason::compaction;
-        return history_.promises().loss_since(record.partition, record.sent_at);
-    }
-
-    // A coordinator that has lost records gives out a producer epoch again. The leader knows a
-    // batch only by its producer, epoch and sequence, so it can take a new one for a retry, and
-    // answer with the offset of the stored one (Kafka's ProducerStateEntry.findDuplicateBatch).
-    std::optional<LossReason> why_taken_for_retry(std::int64_t number) const {
-        const ProducedRecord& record = producer_.records[static_cast<std::size_t>(number)];
-        const auto& clients = history_.transactions().clients();
-        const auto own = clients.find(name_);
-        const auto log = history_.log().find(record.partition);
-        if (own == clients.end() || log == history_.log().end()) return std::nullopt;
-        const auto stored =
-            std::ranges::lower_bound(log->second, record.offset, {}, &AuditedRecord::offset);
-        if (stored == log->second.end() || stored->offset != record.offset) return std::nullopt;
-        const auto writer = clients.find(stored->producer);
-        if (writer == clients.end() ||
-            writer->second.transactional_id != own->second.transactional_id ||
-            (writer == own && stored->number > number))
-            return std::nullopt;
-        return history_.promises().damage(own->second.coordinator_log);
+        if (history_.promises().was_deleted_since(record.partition, record.sent_at))
+            return LossReason::topic_deleted;
+        return std::nullopt;
     }
 
     void look_for(std::int64_t number) {
@@ -165,9 +144,8 @@ private:
             ++audit_.compared;
             return;
         }
-        auto reason =
+        const auto reason =
             has_offset ? history_.why_gone(name_, number) : why_gone_without_offset(record);
-        if (!reason) reason = why_taken_for_retry(number);
         if (reason && is_intended(*reason)) return;
         ++audit_.lost;
         if (!record.delivery.has_response) return;

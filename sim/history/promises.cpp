@@ -1,21 +1,24 @@
 #include "sim/history/promises.hpp"
 
 #include "core/base/check.hpp"
-#include "core/metadata/configs/configs.hpp"
-#include "core/metadata/image/image.hpp"
 #include "sim/specification/replication.hpp"
 #include "sim/specification/servers.hpp"
 #include "sim/specification/storage.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
 namespace glasslog::sim {
 namespace {
 
-// Each server keeps these by itself, whatever the rest of the cluster has forgotten.
+// Each server keeps these by itself, also in a wild run.
 constexpr const Property* properties_of_one_server[]{&property::log_contiguous,
                                                      &property::high_watermark_sound,
                                                      &property::checkpoints_complete,
+                                                     &property::synced_is_durable,
+                                                     &property::failed_sync_stops,
+                                                     &property::no_false_damage,
                                                      &property::recovery_matches_files,
                                                      &property::responses_well_formed,
                                                      &property::errors_legal,
@@ -68,8 +71,6 @@ std::string excuse_for(std::optional<LossReason> reason) {
             return "the voters have lost metadata that they had synced";
         case LossReason::producer_forgotten:
             return forgotten_producer_excuse;
-        case LossReason::vote_forgotten:
-            return "the voter has lost the file with its first vote";
     }
     UNREACHABLE();
 }
@@ -84,17 +85,21 @@ bool PartitionFate::may_be_compacted(Offset offset) const {
     return offset < compacted_end && (facts.is_obsolete || facts.is_aborted);
 }
 
-// Says why nothing at all is promised for the records of the partition.
-std::optional<LossReason> Promises::why_void(const TopicPartition& partition) const {
-    if (is_metadata_lost_) return LossReason::metadata_lost;
-    if (of_topic(partition.topic).has_forged_records) return LossReason::meddling;
-    return of(partition).corruption;
+std::string Breach::text() const {
+    return fmt::format("little was promised after {}: {}", at, excuse_for(reason));
+}
+
+void Promises::make_wild(LossReason reason) {
+    if (!breach_) breach_ = {reason, now()};
+    may_replicas_differ_ = may_replicas_differ_ || reason > LossReason::failed_sync;
 }
 
 std::optional<LossReason> Promises::why_not_promised(const Property& property) const {
-    if (!is_metadata_lost_ || std::ranges::count(properties_of_one_server, &property) > 0)
-        return std::nullopt;
-    return LossReason::metadata_lost;
+    const bool needs_sound_files =
+        &property == &property::replicas_equal || &property == &property::log_intact;
+    const bool is_owed = std::ranges::count(properties_of_one_server, &property) > 0 ||
+                         (needs_sound_files && !may_replicas_differ_);
+    return breach_ && !is_owed ? std::optional(breach_->reason) : std::nullopt;
 }
 
 Offset Promises::forgotten_end(NodeId voter) const {
@@ -129,9 +134,7 @@ std::optional<LossReason> Promises::why_gone(const WrittenRecord& record) const 
     if (!record.is_committed && was_overwritten(fate, record.offset))
         return LossReason::uncommitted;
     if (fate.may_be_compacted(record.offset)) return LossReason::compaction;
-    const std::optional<Loss>& astray = fate.astray_compaction;
-    if (astray && record.offset < astray->to && record.sent_at <= astray->at) return astray->reason;
-    return why_void(record.partition);
+    return std::nullopt;
 }
 
 std::optional<Offset> Promises::first_due(const TopicPartition& partition,
@@ -139,8 +142,6 @@ std::optional<Offset> Promises::first_due(const TopicPartition& partition,
                                           Offset to,
                                           bool is_read_committed) const {
     const PartitionFate& fate = of(partition);
-    // The keys of records that were never committed are unknown, and so is what they have replaced.
-    if (fate.astray_compaction) from = std::max(from, fate.astray_compaction->to);
     for (Offset offset = std::max(from, fate.log_start); offset < to; offset = offset + 1) {
         const OffsetFacts facts = fate.facts_at(offset);
         const bool is_hidden = facts.is_marker || (facts.is_aborted && is_read_committed);
@@ -155,68 +156,13 @@ std::optional<LossReason> Promises::why_repeated(const TopicPartition& partition
     const PartitionFate& fate = of(partition);
     const auto next = fate.unrecognized.upper_bound(first);
     if (next != fate.unrecognized.end() && *next <= second) return LossReason::producer_forgotten;
-    return why_void(partition);
-}
-
-std::optional<LossReason> Promises::loss_since(const TopicPartition& partition,
-                                               Instant since) const {
-    const PartitionFate& fate = of(partition);
-    for (const Loss& loss : fate.losses) {
-        const bool has_lost = loss.from < loss.to || loss.reason == LossReason::topic_deleted;
-        if (has_lost && since <= loss.at) return loss.reason;
-    }
-    return why_void(partition);
-}
-
-std::optional<LossReason> Promises::topic_loss_since(const std::string& topic,
-                                                     Instant since) const {
-    for (auto at = partitions_.lower_bound({topic, PartitionIndex(0)});
-         at != partitions_.end() && at->first.topic == topic;
-         ++at) {
-        if (const auto reason = loss_since(at->first, since)) return reason;
-    }
-    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
-}
-
-std::optional<LossReason> Promises::damage(const TopicPartition& partition) const {
-    const PartitionFate& fate = of(partition);
-    for (const Loss& loss : fate.losses) {
-        if (!is_intended(loss.reason) && loss.from < loss.to) return loss.reason;
-    }
-    return is_metadata_lost_ ? LossReason::metadata_lost : fate.corruption;
-}
-
-std::optional<LossReason> Promises::topic_damage(std::string_view topic) const {
-    for (auto at = partitions_.lower_bound({std::string(topic), PartitionIndex(0)});
-         at != partitions_.end() && at->first.topic == topic;
-         ++at) {
-        if (const auto reason = damage(at->first)) return reason;
-    }
     return std::nullopt;
 }
 
-std::optional<LossReason> Promises::why_unavailable(const TopicPartition& partition) const {
-    const PartitionFate& fate = of(partition);
-    if (is_metadata_lost_) return LossReason::metadata_lost;
-    return fate.outage ? fate.outage : fate.corruption;
-}
-
-std::optional<LossReason> Promises::any_outage() const {
-    for (const auto& [partition, fate] : partitions_) {
-        if (const auto reason = why_unavailable(partition)) return reason;
-    }
-    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
-}
-
-// Every server needs the metadata log, and every read of the store needs its metadata.
-std::optional<LossReason> Promises::cluster_outage() const {
-    for (const auto& [partition, fate] : partitions_) {
-        const auto reason = why_unavailable(partition);
-        const bool is_needed_by_all =
-            partition.topic == metadata_topic || partition.topic == remote_log_metadata_topic;
-        if (reason && is_needed_by_all) return reason;
-    }
-    return is_metadata_lost_ ? std::optional(LossReason::metadata_lost) : std::nullopt;
+bool Promises::was_deleted_since(const TopicPartition& partition, Instant since) const {
+    return std::ranges::any_of(of(partition).losses, [since](const Loss& loss) {
+        return loss.reason == LossReason::topic_deleted && since <= loss.at;
+    });
 }
 
 }  // namespace glasslog::sim

@@ -1,8 +1,8 @@
 #pragma once
 
-// Promises: what Kafka still promises in this run, and why a record may be gone. Every checker asks
-// here before it reports a loss. PromiseModel (sim/checkers/promises) decides the facts from the
-// settings and the faults, and docs/explanation/promises.md explains its rules.
+// Promises: whether this run is still within Kafka's promises, and why a record may be gone.
+// PromiseModel (sim/checkers/promises) decides the facts, and docs/explanation/promises.md explains
+// its rules.
 //
 // Without any facts, as in a test that builds a History by hand, nothing may be gone.
 
@@ -29,8 +29,11 @@ enum class LossReason : std::uint8_t {
     compaction,
     topic_deleted,  // also by `recreate`
 
-    // With these, Kafka gives up records that an application may still want.
+    // These follow from the options of a load, or from the settings.
     uncommitted,  // acknowledged with acks=1, and then the leader changed
+    producer_forgotten,
+
+    // These make a run wild. After the first three, a follower still finds where its log diverges.
     unclean_election,
     power_loss,
     failed_sync,
@@ -40,10 +43,6 @@ enum class LossReason : std::uint8_t {
     bit_rot,
     meddling,
     metadata_lost,
-
-    // These explain why something has happened twice.
-    producer_forgotten,
-    vote_forgotten,
 };
 
 // True if the records were removed on purpose, so that there is nothing to report.
@@ -58,7 +57,15 @@ std::string excuse_for(std::optional<LossReason> reason);
 inline constexpr const char* forgotten_producer_excuse =
     "the producer had expired on the leader, or its last batch was deleted or lost";
 
-// Committed records that a partition has lost with Kafka's consent.
+// When and why a strict run has become wild.
+struct Breach {
+    LossReason reason = LossReason::unclean_election;
+    Instant at;
+
+    std::string text() const;
+};
+
+// Committed records that have gone with their topic, or in a wild run.
 struct Loss {
     LossReason reason = LossReason::unclean_election;
     Offset from{0};
@@ -82,10 +89,6 @@ struct OffsetFacts {
     bool is_marker : 1 = false;
     bool is_aborted : 1 = false;
     bool is_obsolete : 1 = false;  // it is a tombstone, or a later record has its key
-
-    // Its transaction was open in the log of a leader that took over with a loss. A reader may
-    // have seen a marker that only the former leader had.
-    bool may_have_lost_marker : 1 = false;
 };
 
 // The facts about one partition. All but `losses` describe the present topic with its name.
@@ -94,21 +97,10 @@ struct PartitionFate {
     std::vector<LeaderTerm> terms;     // by epoch
     std::vector<OffsetFacts> offsets;  // by offset, up to the committed end
     Offset log_start{0};               // the highest of all replicas
-    Offset deposed_log_start{0};       // the highest that a loss has taken back
     Offset compacted_end{0};           // no replica has compacted from here on
-
-    // A replica has compacted below `to` with records that were already lost. The older values that
-    // these replaced stay missing there, as in Kafka, whose truncation restores nothing.
-    std::optional<Loss> astray_compaction;
 
     // The batches whose producer the leader may have forgotten, by their base offsets.
     std::set<Offset> unrecognized;
-
-    // Nothing is promised for the partition, because a leader has served damaged files.
-    std::optional<LossReason> corruption;
-
-    // The partition may stay without a leader, because the replica that it waits for is gone.
-    std::optional<LossReason> outage;
 
     OffsetFacts facts_at(Offset offset) const;
 
@@ -121,9 +113,6 @@ struct TopicFate {
     std::int32_t partition_count = 0;
     bool may_be_deleted = false;  // a step has asked for it
     bool has_compacted = false;   // cleanup.policy has had `compact`
-
-    // A meddler has changed a record on its way to this topic or from it, without TLS.
-    bool has_forged_records = false;
 };
 
 // A record that a partition has accepted.
@@ -136,7 +125,7 @@ struct WrittenRecord {
 
 class Promises {
 public:
-    // The time of the run, for WrittenRecord::sent_at and loss_since().
+    // The time of the run, for WrittenRecord::sent_at and was_deleted_since().
     Instant now() const { return clock_ ? clock_() : Instant(); }
 
     // --- records
@@ -158,36 +147,17 @@ public:
 
     Offset log_start(const TopicPartition& partition) const { return of(partition).log_start; }
 
-    // --- whole partitions, also those of internal topics
+    // True if the topic was deleted at this time or later.
+    bool was_deleted_since(const TopicPartition& partition, Instant since) const;
 
-    // Says why something that was written to the partition at `since` or later may be gone,
-    // although it was committed. This is the question for an offset commit, the state of a
-    // transaction or a marker. Retention and compaction do not count.
-    std::optional<LossReason> loss_since(const TopicPartition& partition, Instant since) const;
+    // --- the whole run
 
-    // Like loss_since(), for any partition of the topic.
-    std::optional<LossReason> topic_loss_since(const std::string& topic, Instant since) const;
+    // The first one; empty while the run is strict.
+    const std::optional<Breach>& breach() const { return breach_; }
 
-    // Says why the partition has ever lost committed records that nobody meant to delete.
-    std::optional<LossReason> damage(const TopicPartition& partition) const;
+    bool is_wild() const { return breach_.has_value(); }
 
-    // Like damage(), for any partition of the topic.
-    std::optional<LossReason> topic_damage(std::string_view topic) const;
-
-    // Says why the partition may stay unavailable after all faults are healed.
-    std::optional<LossReason> why_unavailable(const TopicPartition& partition) const;
-
-    // Like why_unavailable(), for any partition.
-    std::optional<LossReason> any_outage() const;
-
-    // Says why all partitions may stay unavailable, and not only those with an outage of their own.
-    std::optional<LossReason> cluster_outage() const;
-
-    // True once the controllers or the ensemble have lost committed metadata, or the majority that
-    // could elect a leader. From then on no record is promised, and all functions above say so.
-    bool is_metadata_lost() const { return is_metadata_lost_; }
-
-    // Says why the property need not hold anywhere in the cluster.
+    // Says why the property need not hold any more.
     std::optional<LossReason> why_not_promised(const Property& property) const;
 
     // The offset below which this voter may lack what it has confirmed, because of its disk.
@@ -205,17 +175,16 @@ public:
 
     TopicFate& edit_topic(const std::string& topic) { return topics_[topic]; }
 
-    void lose_metadata() { is_metadata_lost_ = true; }
+    void make_wild(LossReason reason);
 
     void note_forgotten(NodeId voter, Offset end) { forgotten_ends_[voter] = end; }
 
 private:
-    std::optional<LossReason> why_void(const TopicPartition& partition) const;
-
     std::map<TopicPartition, PartitionFate> partitions_;
     std::map<std::string, TopicFate> topics_;
     std::map<NodeId, Offset> forgotten_ends_;
-    bool is_metadata_lost_ = false;
+    std::optional<Breach> breach_;
+    bool may_replicas_differ_ = false;
     mutable UniqueFunction<Instant()> clock_;
 };
 

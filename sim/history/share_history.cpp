@@ -192,9 +192,9 @@ void ShareHistory::check_count(const Queue& queue,
                                const Leader& leader,
                                const trace::kinds::ShareChanged& change) const {
     const OffsetRange range{change.first, change.last};
-    const auto complain = [&](Offset record, std::string_view why, std::optional<LossReason> loss) {
+    const auto complain = [&](Offset record, std::string_view why) {
         const auto what = fmt::format("has the delivery count {}, but {}", change.deliveries, why);
-        note(property::delivery_limit, queue, record, what, loss);
+        note(property::delivery_limit, queue, record, what);
     };
     report_.compared(property::delivery_limit, range.count());
     const std::int64_t limit = groups_.at(change.group).delivery_count_max;
@@ -206,16 +206,15 @@ void ShareHistory::check_count(const Queue& queue,
     }
     for (const auto& [part, before] : leader.deliveries.within(range)) {
         if (change.deliveries != before + 1)
-            complain(part.first, fmt::format("it had {} before", before), std::nullopt);
+            complain(part.first, fmt::format("it had {} before", before));
     }
     if (change.deliveries > 1) {
         for (const OffsetRange& part : parts_outside(leader.deliveries, range))
-            complain(part.first, "it is new", std::nullopt);
+            complain(part.first, "it is new");
         return;
     }
     for (const auto& [part, released_in] : queue.released.within(range)) {
-        if (leader.epoch >= released_in)
-            complain(part.first, "its release was confirmed", state_loss());
+        if (leader.epoch >= released_in) complain(part.first, "its release was confirmed");
     }
 }
 
@@ -235,8 +234,7 @@ void ShareHistory::see_delivery(Queue& queue,
         note(property::accepted_stays,
              queue,
              part.first,
-             "is delivered again after its end was confirmed",
-             state_loss());
+             "is delivered again after its end was confirmed");
     }
 }
 
@@ -289,22 +287,14 @@ void ShareHistory::see_work(const trace::kinds::WorkReported& work) {
     }
 }
 
-// The group coordinator knows which partitions have a state, and creates a new one for the others.
-std::optional<LossReason> ShareHistory::state_loss() const {
-    const auto loss = history_.promises().topic_damage(share_state_topic);
-    return loss ? loss : history_.promises().topic_damage(offsets_topic);
-}
-
 void ShareHistory::note(const Property& property,
                         const Queue& queue,
                         Offset record,
-                        std::string_view what,
-                        std::optional<LossReason> excuse) const {
+                        std::string_view what) const {
     const std::string name = queue.name.text();
     report_(property,
             Evidence{.text = fmt::format("{}: record {} {}", name, record, what),
-                     .affected = {.partition = name, .offset = record},
-                     .excuse = excuse_for(excuse)});
+                     .affected = {.partition = name, .offset = record}});
 }
 
 void ShareHistory::check_passed(const Queue& queue) const {
@@ -319,29 +309,25 @@ void ShareHistory::check_passed(const Queue& queue) const {
                                      name,
                                      queue.start,
                                      next),
-                 .affected = {.partition = name, .offset = next},
-                 .excuse = excuse_for(state_loss())});
+                 .affected = {.partition = name, .offset = next}});
 }
 
-// After a loss in the partition, an offset can belong to another record than it did at the time.
 void ShareHistory::check_past(const Queue& queue) const {
     const Promises& promises = history_.promises();
     if (queue.incarnation != promises.of_topic(queue.name.topic).incarnation) return;
     const PartitionFate& fate = promises.of(queue.name);
-    const auto loss = promises.damage(queue.name);
     for (const auto& [range, hides_aborted] : queue.past.skipped.within(all_offsets)) {
         for (Offset at = range.first; at <= range.last; ++at) {
             const bool is_hidden = hides_aborted && fate.facts_at(at).is_aborted;
-            is_hidden
-                ? report_.compared(property::no_aborted_read)
-                : note(property::no_record_passed, queue, at, "is archived without a cause", loss);
+            is_hidden ? report_.compared(property::no_aborted_read)
+                      : note(property::no_record_passed, queue, at, "is archived without a cause");
         }
     }
     if (!history_.has_transactions()) return;
     for (const auto& piece : queue.past.isolated.within(all_offsets)) {
         for (Offset at = piece.range.first; at <= piece.range.last; ++at) {
             if (fate.facts_at(at).is_aborted)
-                note(property::no_aborted_read, queue, at, "is aborted, but was delivered", loss);
+                note(property::no_aborted_read, queue, at, "is aborted, but was delivered");
         }
     }
 }
@@ -374,15 +360,13 @@ void ShareHistory::check_letters(const Queue& queue, const Letters& letters) con
     static const std::set<Offset> none;
     const auto found = letters.offsets.find(queue.name.text());
     const std::set<Offset>& offsets = found == letters.offsets.end() ? none : found->second;
-    // A record that an unclean election has removed is archived without a letter.
-    const auto loss = letters.loss ? letters.loss : history_.promises().damage(queue.name);
     const Property& exact = property::dead_letters_exact;
     for (const auto& [last, piece] : queue.given_up.pieces()) {
         for (Offset at = piece.range.first; at <= last; ++at) {
             if (offsets.contains(at)) {
                 report_.compared(exact);
             } else if (letters.are_complete && (piece.value || letters.are_clocks_exact)) {
-                note(exact, queue, at, "was archived without its dead letter", loss);
+                note(exact, queue, at, "was archived without its dead letter");
             }
         }
     }
@@ -391,7 +375,7 @@ void ShareHistory::check_letters(const Queue& queue, const Letters& letters) con
     report_.compared(exact, std::ssize(queue.accepted));
     for (const Offset offset : offsets) {
         if (queue.accepted.contains(offset))
-            note(exact, queue, offset, "has a dead letter, but was accepted", state_loss());
+            note(exact, queue, offset, "has a dead letter, but was accepted");
     }
 }
 

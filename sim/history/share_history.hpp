@@ -67,14 +67,10 @@ public:
         std::map<std::string, std::set<Offset>> offsets;  // those that they name, by partition
         bool are_complete = true;  // false if some were deleted on purpose, or were not accepted
         bool are_clocks_exact = true;
-        std::optional<LossReason> loss = {};
     };
 
     // Checks "dead-letters-exact". Called once for each group with letters, at the end.
     void check_letters(const std::string& group, const Letters& letters) const;
-
-    // Says why the coordinators of share groups may have lost their state.
-    std::optional<LossReason> state_loss() const;
 
     std::int64_t processed_count() const { return processed_count_; }
 
@@ -163,8 +159,7 @@ private:
     void note(const Property& property,
               const Queue& queue,
               Offset record,
-              std::string_view what,
-              std::optional<LossReason> excuse = {}) const;
+              std::string_view what) const;
 
     const History& history_;
     BrokerFacts* brokers_ = nullptr;

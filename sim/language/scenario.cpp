@@ -232,10 +232,13 @@ std::string print(const Scenario& s) {
     for (const Change& change : s.changes)
         out += fmt::format("change   {}\n", print(change));
     out += print_staging(s) + "\n";
+    if (s.has_gate) out += "chaos    strict\n";
     for (const Chaos& chaos : s.chaos)
         out += print(chaos) + "\n";
     for (const TimedFault& fault : s.timed_faults)
         out += print(fault) + "\n";
+    for (const FaultStep& fault : s.frozen_faults)
+        out += fmt::format("chaos    frozen {}\n", print(Step(fault)));
     for (const Use& use : s.uses)
         out += print(use) + "\n";
     for (const Block& block : s.blocks) {
@@ -245,7 +248,8 @@ std::string print(const Scenario& s) {
     }
     for (const Branch& branch : s.branches)
         out += fmt::format("branch   at {} {}\n", duration_text(branch.time), print(branch.step));
-    return out + fmt::format("\n{}end      at {}{}\n",
+    return out + fmt::format("\n{}{}end      at {}{}\n",
+                             s.is_always_strict ? "always   strict\n" : "",
                              print_properties(s),
                              duration_text(s.end),
                              s.is_resumed ? " resume" : "");

@@ -140,6 +140,9 @@ struct Scenario {
     SecuritySpec security;
     std::vector<Chaos> chaos;
     std::vector<TimedFault> timed_faults;
+    std::vector<FaultStep> frozen_faults;  // `chaos frozen`: they strike after `end at`
+    bool has_gate = false;                 // `chaos strict`: no random fault may make the run wild
+    bool is_always_strict = false;         // `always strict`: it counts as strict after any fault
     std::vector<Use> uses;
     Extensions extensions;  // what `uses` can name; set by the program, and not printed
     // Guests run commands, so a scenario has no host for them until its user has asked for that.

@@ -59,6 +59,11 @@ struct ConsumedLog {
     }
 
     // Every consumer begins at the earliest record.
+    std::optional<LossReason> deletion_since(Instant since) const {
+        if (promises.was_deleted_since(partition, since)) return LossReason::topic_deleted;
+        return std::nullopt;
+    }
+
     std::optional<Evidence> late_start() const {
         const Offset first = seen.front().offset;
         const AuditedRecord* const due = first_due(Offset(0), first);
@@ -66,7 +71,7 @@ struct ConsumedLog {
         return fault(
             first,
             fmt::format("started at {}, but the log starts at {}", place(first), due->offset),
-            promises.loss_since(partition, Instant()));
+            deletion_since(Instant()));
     }
 
     std::optional<Evidence> skipped(const SeenRecord& before, const SeenRecord& after) const {
@@ -75,17 +80,16 @@ struct ConsumedLog {
         if (due == nullptr) return std::nullopt;
         return fault(due->offset,
                      "skipped " + place(due->offset),
-                     promises.loss_since(partition, std::min(before.sent_at, after.sent_at)));
+                     deletion_since(std::min(before.sent_at, after.sent_at)));
     }
 
-    // A replica that has lost a marker can show or hide the records of its transaction.
     std::optional<Evidence> unknown(const SeenRecord& record) const {
         const auto found = std::ranges::lower_bound(log, record.offset, {}, &AuditedRecord::offset);
         if (found != log.end() && found->offset == record.offset &&
             found->value_hash == record.value_hash)
             return std::nullopt;
         auto reason = promises.why_gone({partition, record.offset, record.sent_at});
-        if (!reason && is_read_committed) reason = promises.loss_since(partition, record.sent_at);
+        if (!reason && is_read_committed) reason = deletion_since(record.sent_at);
         return fault(record.offset,
                      fmt::format("received {}, which is not in the log", place(record.offset)),
                      reason);

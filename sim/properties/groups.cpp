@@ -50,46 +50,18 @@ bool is_first_from(Offset start, Offset first, const GroupInput& input) {
            !input.promises.first_due(input.partition, start, first, input.is_read_committed);
 }
 
-// Says why a commit may be gone. A transaction whose decision is lost times out, and its offsets
-// are aborted with it.
-std::optional<LossReason> why_commit_is_lost(const GroupRecord& group,
-                                             const AppendedCommit& commit,
-                                             const Promises& promises) {
-    const auto loss = promises.loss_since(group.offsets_partition, commit.at);
-    if (loss || !commit.may_be_aborted) return loss;
-    return promises.topic_loss_since(std::string(transaction_topic), commit.at);
-}
-
-// True if the coordinator has lost the offset at which `owner` should have started, so that it may
-// have gone to the end of the log (auto.offset.reset).
-bool has_lost_start(const GroupRecord& group,
-                    const ApplicationView& owner,
-                    const std::string& name,
-                    const Promises& promises) {
-    const GroupPartition& partition = group.partitions.at(name);
-    const Ownership& ownership = owner.owned.at(name);
-    const bool keeps_position = ownership.next != no_offset && !owner.writes;
-    if (!owner.has_started_at_latest || keeps_position) return false;
-    return group.position(name) < promises.log_start(partition.name) &&
-           why_commit_is_lost(group, partition.commits[ownership.first_commit], promises)
-               .has_value();
-}
-
 // An offset beyond the end of a recreated topic is one of the former topic, and shows no progress:
 // its member must get OFFSET_OUT_OF_RANGE and read from the start (auto.offset.reset). A member
-// that goes to the end instead leaves no sign of that, and lost records explain such an offset,
-// too.
+// that goes to the end instead leaves no sign of that.
 Offset reached_by(const GroupRecord& group,
                   const ApplicationView& owner,
                   const std::string& name,
-                  Offset log_end,
-                  const Promises& promises) {
+                  Offset log_end) {
     const GroupPartition& partition = group.partitions.at(name);
     const Ownership& ownership = owner.owned.at(name);
     const Offset own = owner.commits ? ownership.committed : ownership.next;
     const Offset highest = std::max({group.position(name), own, Offset(0)});
-    if (highest <= log_end || !partition.has_mixed_topics || owner.has_started_at_latest ||
-        promises.damage(partition.name))
+    if (highest <= log_end || !partition.has_mixed_topics || owner.has_started_at_latest)
         return highest;
     // The late commit may have replaced the one at which the owner has started.
     Offset reached = own <= log_end ? std::max(own, Offset(0)) : Offset(0);
@@ -118,7 +90,7 @@ bool can_share_group(const ApplicationView& a, const ApplicationView& b, bool ma
     return a.protocol != MemberProtocol::classic || a.assignor == b.assignor;
 }
 
-std::string excuse_for_bypass(Bypass bypass, const GroupInput& input) {
+std::string excuse_for_bypass(Bypass bypass) {
     switch (bypass) {
         case Bypass::unexplained:
             return {};
@@ -126,8 +98,6 @@ std::string excuse_for_bypass(Bypass bypass, const GroupInput& input) {
             return excuse_for(LossReason::below_log_start);
         case Bypass::latest:
             return "a member without a usable offset starts at the end of the log";
-        case Bypass::lost:
-            return excuse_for(input.promises.damage(input.partition));
     }
     return {};
 }
@@ -184,9 +154,7 @@ std::optional<Evidence> committed_no_regress(const GroupRecord& group,
                     {.partition = partition}};
 }
 
-std::optional<Evidence> offset_survives(const GroupRecord& group,
-                                        const std::string& name,
-                                        const Promises& promises) {
+std::optional<Evidence> offset_survives(const GroupRecord& group, const std::string& name) {
     const GroupPartition& partition = group.partitions.at(name);
     const Offset offset = group.newest().committed(name);
     if (partition.is_commit_since(partition.acknowledged, offset)) return std::nullopt;
@@ -197,8 +165,7 @@ std::optional<Evidence> offset_survives(const GroupRecord& group,
                             acknowledged.offset,
                             group.newest().node,
                             offset),
-        .affected = {.partition = name},
-        .excuse = excuse_for(why_commit_is_lost(group, acknowledged, promises))};
+        .affected = {.partition = name}};
 }
 
 // An offset expires when its topic has had no subscriber for the retention time (KIP-211). The
@@ -277,19 +244,13 @@ std::optional<Evidence> resume_rule(const GroupRecord& group,
         return (is_outside && fits_reset) || is_first_from(commit.offset, first.offset, input);
     };
     if (std::any_of(commits.rbegin(), commits.rend(), explains)) return std::nullopt;
-    auto loss = why_commit_is_lost(group, commits.front(), promises);
-    // A deposed leader can have deleted more records than its successor has, and still answer.
-    const bool fits_deposed_leader = commits.front().offset < first.offset &&
-                                     first.offset <= promises.of(partition.name).deposed_log_start;
-    if (!loss && (fits_reset || fits_deposed_leader)) loss = promises.damage(partition.name);
     return Evidence{
         .text = fmt::format("{} reads {} from offset {}, but the committed offset is {}",
                             application.name,
                             name,
                             first.offset,
                             commits.front().offset),
-        .affected = {.partition = name, .offset = first.offset},
-        .excuse = excuse_for(loss)};
+        .affected = {.partition = name, .offset = first.offset}};
 }
 
 bool has_room_for_all(const GroupRecord& group, const GroupLimits& limits) {
@@ -347,12 +308,11 @@ std::optional<std::string> partition_converges(const GroupRecord& group,
     const ApplicationView& owner = std::ranges::find_if(group.applications, owns)->second;
     const Ownership& ownership = owner.owned.at(name);
     const GroupPartition& partition = group.partitions.at(name);
-    const Offset reached = reached_by(group, owner, name, log_end, promises);
+    const Offset reached = reached_by(group, owner, name, log_end);
     if (!promises.first_due(partition.name, reached, log_end, owner.has_read_committed))
         return std::nullopt;
     if (reached >= ownership.next && may_be_at_latest(owner, partition, ownership, promises))
         return std::nullopt;
-    if (has_lost_start(group, owner, name, promises)) return std::nullopt;
     return fmt::format("{} has reached offset {} of {} in {}", owner.name, reached, log_end, name);
 }
 
@@ -377,7 +337,6 @@ std::optional<Evidence> at_least_once(const GroupRecord& group,
                                       const std::string& name,
                                       const Promises& promises) {
     const PartitionProgress::Gaps gaps = group.gaps(name, promises);
-    const GroupInput input{promises, group.partitions.at(name).name};
     std::int64_t count = 0;
     const PartitionProgress::Gaps::Piece* worst = nullptr;
     for (const auto& [last, piece] : gaps.pieces()) {
@@ -387,19 +346,14 @@ std::optional<Evidence> at_least_once(const GroupRecord& group,
     if (worst == nullptr) return std::nullopt;
     Evidence evidence{fmt::format("{} records of {} were skipped", count, name),
                       {.partition = name}};
-    evidence.excuse = excuse_for_bypass(worst->value, input);
-    if (!evidence.excuse.empty()) return evidence;
-    if (group.has(&ApplicationView::has_committed_before)) {
+    evidence.excuse = excuse_for_bypass(worst->value);
+    if (evidence.excuse.empty() && group.has(&ApplicationView::has_committed_before))
         evidence.excuse = "a member commits records before it processes them";
-    } else if (group.has(&ApplicationView::has_started_at_latest)) {
-        evidence.excuse = excuse_for(promises.damage(group.offsets_partition));
-    }
     return evidence;
 }
 
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                     const trace::kinds::RecordProcessed& record,
-                                     const Promises& promises) {
+                                     const trace::kinds::RecordProcessed& record) {
     const std::string name = partition_text(record);
     const GroupPartition& partition = group.partitions.at(name);
     if (!partition.progress.is_done(record.offset)) return std::nullopt;
@@ -407,15 +361,7 @@ std::optional<Evidence> at_most_once(const GroupRecord& group,
                     .affected = {.partition = name, .offset = record.offset},
                     .excuse = group.has(&ApplicationView::has_committed_later)
                                   ? "a member processes records before it commits them"
-                                  : why_read_again(group, partition, promises)};
-}
-
-std::string why_read_again(const GroupRecord& group,
-                           const GroupPartition& partition,
-                           const Promises& promises) {
-    if (!partition.why_position_is_back.empty()) return partition.why_position_is_back;
-    const auto loss = promises.damage(group.offsets_partition);
-    return excuse_for(loss ? loss : promises.damage(partition.name));
+                                  : partition.why_position_is_back};
 }
 
 std::optional<std::string> one_copy_per_process(const GroupRecord& group,

@@ -41,9 +41,7 @@ std::optional<Evidence> committed_no_regress(const GroupRecord& group,
 // --- offsets-survive-failover
 
 // Must not be called between the events that describe a loaded group.
-std::optional<Evidence> offset_survives(const GroupRecord& group,
-                                        const std::string& name,
-                                        const Promises& promises);
+std::optional<Evidence> offset_survives(const GroupRecord& group, const std::string& name);
 
 // Called before a coordinator deletes an offset that no operator has asked it to delete.
 std::optional<Evidence> offset_has_expired(const CoordinatorView& view,
@@ -110,14 +108,7 @@ std::optional<Evidence> at_least_once(const GroupRecord& group,
 
 // Called before the record counts as processed.
 std::optional<Evidence> at_most_once(const GroupRecord& group,
-                                     const trace::kinds::RecordProcessed& record,
-                                     const Promises& promises);
-
-// Says why Kafka allows that the group processes records of the partition again although it has
-// committed them. It is empty if Kafka does not.
-std::string why_read_again(const GroupRecord& group,
-                           const GroupPartition& partition,
-                           const Promises& promises);
+                                     const trace::kinds::RecordProcessed& record);
 
 // --- one-copy-per-process, tasks-assigned
 

@@ -143,10 +143,9 @@ public:
             }
             if (!record.last.sequence.is_idempotent() && before->retry_count == 0) continue;
             const RecordCopy late{record.partition(), before->offset};
-            const auto loss = history_.promises().loss_since(late.partition, before->first.sent_at);
-            if (loss && is_intended(*loss)) continue;
-            const std::string excuse =
-                loss ? excuse_for(loss) : why_stored_again(name, *before, {late.partition}, late);
+            if (history_.promises().was_deleted_since(late.partition, before->first.sent_at))
+                continue;
+            const std::string excuse = why_stored_again(name, *before, {late.partition}, late);
             keep_worse(worst,
                        Evidence{fmt::format("{} has sent the record at {} before that at offset {}",
                                             name,
@@ -327,12 +326,11 @@ void check_guest_commits(const History& history, const std::string& group, const
             skipped.insert(reading->second.skipped.begin(), reading->second.skipped.end());
             start = std::min(start, reading->second.start);
         }
-        const auto loss = promises.loss_since(partition, Instant());
-        if (loss && is_intended(*loss)) continue;
+        if (promises.was_deleted_since(partition, Instant())) continue;
         report.compared(property::at_least_once, commits.highest - start, partition.text());
         const auto gap = first_unfetched(promises, partition, ranges, start, commits.highest);
         if (!gap) continue;
-        std::string excuse = excuse_for(loss ? loss : promises.topic_damage(offsets_topic));
+        std::string excuse = excuse_for(promises.why_not_promised(property::at_least_once));
         if (excuse.empty() && *gap < commits.first)
             excuse = "the group had no offset yet, so auto.offset.reset has chosen one";
         // A consumer may seek, and commit any offset. But a broker must begin where it is asked to.

@@ -1,6 +1,7 @@
 #include "sim/properties/server_files.hpp"
 
 #include "core/metadata/image/image.hpp"
+#include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/integrity/checked_copy.hpp"
 #include "core/storage/integrity/seal.hpp"
 #include "core/storage/names.hpp"
@@ -50,30 +51,44 @@ const FileKind* kind_of_file(const DiskImage& disk, const std::string& path) {
     return nullptr;
 }
 
-bool has_damaged_pair(const DiskImage& disk) {
-    return has_open_wound(disk, [&disk](const std::string& path) {
-        return has_open_wound(disk, path + std::string(storage::copy_suffix));
-    });
-}
-
 bool holds_records(const DiskImage& disk, const std::string& path) {
     if (const FileKind* const kind = kind_of_file(disk, path)) return kind->use == FileUse::records;
     return place_of_folder(path).value_or(FilePlace::log_directory) != FilePlace::log_directory;
 }
 
-std::vector<Offset> bases_without_stand_ins(const DiskImage& disk, const std::string& folder) {
-    std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
-    const auto is_old_seal = [&](const Wound& wound) {
-        return wound.former_file &&
-               wound.path == folder + "/" + std::string(storage::seal_file_name);
-    };
-    const auto has_bytes = [&](Offset base) {
-        return !disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log))
-                    ->empty();
-    };
-    if (!bases.empty() && std::ranges::any_of(disk.wounds(), is_old_seal))
-        bases.erase(bases.begin(), std::find_if(bases.begin(), bases.end() - 1, has_bytes));
-    return bases;
+std::optional<client::TopicPartition> log_that_needs(const DiskImage& disk,
+                                                     const std::string& path) {
+    const FileKind* const kind = kind_of_file(disk, path);
+    const bool is_needed =
+        holds_records(disk, path) || (kind != nullptr && kind->use == FileUse::evidence);
+    return is_needed ? partition_in_path(path) : std::nullopt;
+}
+
+std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
+    std::vector<FileSegment> segments;
+    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+        segments.push_back({folder, base, ""});
+        read_batches(disk, segments.back());
+        if (!segments.back().fault.empty()) return {};
+    }
+    return segments;
+}
+
+std::deque<StoredBatch> batches_in(const DiskImage& disk, const std::string& folder, Offset end) {
+    std::deque<StoredBatch> batches;
+    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
+        const Bytes bytes =
+            *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
+        ByteView rest = bytes.view();
+        while (const auto batch = protocol::BatchView::read(rest)) {
+            // What follows the end of an incomplete log may have any offset.
+            if (!batches.empty() && batches.back().last + 1 >= end) return batches;
+            rest = rest.subspan(batch->size());
+            batches.push_back(
+                {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
+        }
+    }
+    return batches;
 }
 
 }  // namespace glasslog::sim

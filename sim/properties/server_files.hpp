@@ -4,10 +4,13 @@
 
 #include "core/client/cluster_view.hpp"
 #include "sim/faults/file_kinds.hpp"
+#include "sim/properties/log_files.hpp"
+#include "sim/properties/replica_log.hpp"
 #include "sim/world/disk/disk_image.hpp"
 
 #include <algorithm>
 #include <concepts>
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,18 +34,18 @@ bool has_open_wound(const DiskImage& disk, const std::predicate<std::string> aut
     });
 }
 
-inline bool has_open_wound(const DiskImage& disk, const std::string& path) {
-    return has_open_wound(disk, [&path](const std::string& other) { return other == path; });
-}
-
-// True if both a file and its checked copy are damaged, so that the server may refuse to start.
-bool has_damaged_pair(const DiskImage& disk);
-
 // True for a segment, a snapshot of the metadata, and the whole folder of a log.
 bool holds_records(const DiskImage& disk, const std::string& path);
 
-// The base offsets of the segments, ascending. The empty files are left out that stand in for
-// deleted segments which an outdated seal lists.
-std::vector<Offset> bases_without_stand_ins(const DiskImage& disk, const std::string& folder);
+// Returns the log that needs another replica if this file is damaged. For any other file, a server
+// has a copy of its own, or can rebuild it.
+std::optional<client::TopicPartition> log_that_needs(const DiskImage& disk,
+                                                     const std::string& path);
+
+// Returns nothing if a file is damaged, which the property log-intact reports.
+std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder);
+
+// Returns the whole batches in the segments of the folder, up to the one that reaches `end`.
+std::deque<StoredBatch> batches_in(const DiskImage& disk, const std::string& folder, Offset end);
 
 }  // namespace glasslog::sim

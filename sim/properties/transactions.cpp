@@ -207,10 +207,7 @@ void add_reads(const History& history,
     ReadVertex& reader = graph[{name, transaction.first}];
     for (const TransactionInput& input : transaction.inputs) {
         // Another record may have the offset of the input by now.
-        const Promises& promises = history.promises();
-        if (promises.damage(input.partition) ||
-            promises.of_topic(input.partition.topic).incarnation > 0)
-            continue;
+        if (history.promises().of_topic(input.partition.topic).incarnation > 0) continue;
         const std::optional<TransactionKey> writer = writer_of(history, input);
         if (!writer) continue;
         graph[*writer].readers.push_back(&reader);
@@ -455,18 +452,15 @@ void report_wrong_reads(const History& history, const Reporter& report) {
     }
 }
 
-// A coordinator that has lost records can repeat an epoch, so every later transaction is at risk. A
-// partition can lose only the records and markers that it already has.
 std::string why_not_atomic(const History& history, const std::string& client, std::int64_t number) {
     const TransactionalClient& own = history.transactions().clients().at(client);
     if (!own.excuse.empty()) return own.excuse;
     const ClientTransaction* const transaction = history.transactions().find(client, number);
     if (transaction != nullptr && transaction->has_stale_requests)
         return client + " has kept its epoch after a request without a response";
-    const Promises& promises = history.promises();
-    auto loss = promises.damage(own.coordinator_log);
-    if (!loss) loss = promises.topic_loss_since(own.topic, history.sent_at(client, number));
-    return excuse_for(loss);
+    const bool is_deleted = history.promises().was_deleted_since({own.topic, PartitionIndex(0)},
+                                                                 history.sent_at(client, number));
+    return is_deleted ? excuse_for(LossReason::topic_deleted) : "";
 }
 
 std::string why_invisible(const History& history, const std::string& client, std::int64_t number) {

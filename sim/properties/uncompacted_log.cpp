@@ -6,31 +6,6 @@
 #include <utility>
 
 namespace glasslog::sim {
-namespace {
-
-// Lost records can be committed again from a copy that is compacted already. What that copy lacks
-// from `start` to the end of `batch` is never read, so no key shows that it is obsolete.
-void note_compacted_while_lost(PartitionFate& fate, Offset start, const FileBatch& batch) {
-    const Offset end = std::min(batch.facts.last_offset + 1, fate.compacted_end);
-    for (const Loss& loss : fate.losses) {
-        if (is_intended(loss.reason)) continue;
-        for (Offset at = std::max(start, loss.from); at < std::min(end, loss.to); ++at) {
-            if (std::ranges::count(batch.records, at, &FileRecord::offset) == 0)
-                fate.offsets[static_cast<std::size_t>(at.value())].is_obsolete = true;
-        }
-    }
-}
-
-// True if the batch was committed once before, and then lost. The time excludes the losses of a
-// deleted topic with the same name.
-bool has_returned(const PartitionFate& fate, const log::BatchFacts& facts, Instant appended_at) {
-    return std::ranges::any_of(fate.losses, [&](const Loss& loss) {
-        return loss.from <= facts.base_offset && facts.base_offset < loss.to &&
-               facts.leader_epoch < loss.epoch && appended_at <= loss.at;
-    });
-}
-
-}  // namespace
 
 std::int64_t CommittedBatch::age_ms(Instant now) const {
     return wall_ms(now) - std::min(facts.max_timestamp.milliseconds(), wall_ms(appended_at));
@@ -71,19 +46,12 @@ bool UncompactedLog::add_from(FileSegment& segment, Offset high_watermark, const
 
 void UncompactedLog::add(FileBatch batch, const CommitTime& time) {
     const log::BatchFacts facts = batch.facts;
-    const Offset former_end = end();
     batch.bytes = keeps_bytes_ ? Bytes::copy_of(batch.bytes.view()) : Bytes();
-    // The times of all appends are kept, because a lost batch can return with any later leader.
     const auto append = appends_.find({facts.base_offset, facts.leader_epoch});
     const Instant appended_at = append == appends_.end() ? time.now : append->second;
-    // A replica that has kept a lost batch can give it a delete horizon before it is committed
-    // again, because its saved high watermark covers it. So the first commit counts. The append
-    // stands in for that, since this log never reads what a deposed leader commits.
-    const Instant committed_at = has_returned(fate_, facts, appended_at) ? appended_at : time.now;
-    batches_.push_back({std::move(batch), committed_at, appended_at});
+    batches_.push_back({std::move(batch), time.now, appended_at});
     CommittedBatch& added = batches_.back();
     fate_.offsets.resize(static_cast<std::size_t>(end().value()));
-    note_compacted_while_lost(fate_, former_end, added);
     if (facts.max_timestamp.milliseconds() > wall_ms(time.now)) has_future_timestamps_ = true;
     if (facts.producer_id != no_producer_id && !facts.is_control) {
         added.is_unrecognized = may_have_forgotten(facts.producer_id, time);
@@ -138,14 +106,6 @@ OffsetFacts& UncompactedLog::facts_at(Offset offset) {
 }
 
 // The former leader can still commit the marker of a transaction that is open now.
-void UncompactedLog::doubt_markers_from(Offset end) {
-    for (const CommittedBatch& batch : batches_) {
-        if (!batch.is_open() && batch.marker < end) continue;
-        for (const FileRecord& record : batch.records)
-            facts_at(record.offset).may_have_lost_marker = true;
-    }
-}
-
 // A record stays obsolete although its successor is lost, because it may be compacted already.
 void UncompactedLog::cut_to(Offset end) {
     batches_.resize(batches_.size() - from(end).size());
@@ -159,11 +119,6 @@ void UncompactedLog::cut_to(Offset end) {
     last_.clear();
     for (std::size_t i = 0; i < batches_.size(); ++i) {
         CommittedBatch& batch = batches_[i];
-        // The lost marker has allowed compaction to remove these, even if they are committed later.
-        if (batch.marker >= end && batch.is_aborted) {
-            for (const FileRecord& record : batch.records)
-                facts_at(record.offset).is_obsolete = true;
-        }
         if (batch.marker >= end) {
             batch.marker = no_offset;
             batch.is_aborted = false;

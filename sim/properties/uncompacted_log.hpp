@@ -70,9 +70,6 @@ public:
     // Adds the next committed batch.
     void add(FileBatch batch, const CommitTime& time);
 
-    // Called when a leader takes over that may lack the committed records from `end` on.
-    void doubt_markers_from(Offset end);
-
     // Called when committed records are lost, and a leader uses their offsets again.
     void cut_to(Offset end);
 

@@ -89,6 +89,10 @@ std::string name_of(const TimedFault& fault) {
     return fmt::format("at {} {}", duration_text(fault.time), print(Step(fault.step)));
 }
 
+std::string name_of_frozen(const FaultStep& step) {
+    return "frozen " + print(Step(step));
+}
+
 void ChaosPlay::begin(const Scenario& scenario) {
     // The end of a staged run can move, so nothing before it may depend on it.
     end_ = scenario.stage ? Instant::never() : Instant() + scenario.end;
@@ -111,6 +115,8 @@ void ChaosPlay::begin(const Scenario& scenario) {
             chaos.api_key >= 0 &&
             (!chaos.is_swarm || draw(line, "swarm", chaos.kinds.front(), 2) == 0);
     }
+    for (const FaultStep& fault : scenario.frozen_faults)
+        counts_.injected.try_emplace(name_of_frozen(fault));
     for (const TimedFault& fault : scenario.timed_faults) {
         counts_.injected.try_emplace(name_of(fault));
         if (Instant() + fault.time > end_) continue;
@@ -349,9 +355,12 @@ std::optional<Duration> ChaosPlay::strike(const Line& line,
 
 // Returns false if the fault is skipped.
 bool ChaosPlay::inject(const std::string& line, FaultStep step) {
-    const std::string kind(step.kind->name);
-    const std::optional<Skip> skip = happen_(std::move(step));
-    ++(skip ? counts_.skipped[kind][*skip] : counts_.injected[line]);
+    const FaultKind& kind = *step.kind;
+    return count(line, kind, happen_(std::move(step)));
+}
+
+bool ChaosPlay::count(const std::string& line, const FaultKind& kind, std::optional<Skip> skip) {
+    ++(skip ? counts_.skipped[std::string(kind.name)][*skip] : counts_.injected[line]);
     return !skip;
 }
 

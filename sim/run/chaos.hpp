@@ -26,6 +26,7 @@ FaultStep random_fault(const FaultKind& kind, const std::string& target, Duratio
 // crash, pause … on brokers".
 std::string name_of(const Chaos& chaos);
 std::string name_of(const TimedFault& fault);
+std::string name_of_frozen(const FaultStep& step);
 
 class ChaosPlay {
 public:
@@ -39,6 +40,9 @@ public:
 
     // Called with every event of the trace.
     void see(const trace::Event& event);
+
+    // Counts a fault of the line with this name. Returns false if it is skipped.
+    bool count(const std::string& line, const FaultKind& kind, std::optional<Skip> skip);
 
     const ChaosCounts& counts() const { return counts_; }
 

@@ -46,6 +46,7 @@ std::string report_text(const RunReport& report, Detail detail) {
     }
     for (const Violation& violation : report.side_effects)
         out += fmt::format("  violated with it: {}: {}\n", violation.name, violation.text());
+    if (report.breach) out += fmt::format("  wild: {}\n", report.breach->text());
     out += properties_text(report.properties, detail) + chaos_text(report.chaos);
     for (const Mark& mark : report.marks)
         out += fmt::format("  sometimes {}: {}reached\n", mark.text, mark.is_reached ? "" : "not ");
@@ -117,7 +118,7 @@ std::string report_json(const RunReport& report) {
         .json("side_effects", json_array(report.side_effects, violation_json))
         .json("properties", properties_json(report.properties))
         .json("chaos", chaos_json(report.chaos))
-        .value("runs_without_promises", report.have_promises_ended ? 1 : 0)
+        .value("runs_without_promises", report.breach ? 1 : 0)
         .json("sometimes", json_array(report.marks, mark_json))
         .json("measures", json_array(report.measurements, measurement_json))
         .json("faults", json_array(faults))

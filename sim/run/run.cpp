@@ -89,9 +89,7 @@ struct Run::Parts {
                                          expectations,
                                          checkers->replicas});
         }
-        steps.limit_chaos([this](NodeId broker, FaultHarm harm) {
-            return checkers->promises->is_endangered_by(broker, harm);
-        });
+        steps.limit_chaos(*checkers->promises);
         checkers->start_timers();
         reports_metadata = draws_quorum(scenario);
         if (scenario.stage) stored_records.emplace(cluster.world(), history.guests());
@@ -419,8 +417,15 @@ void Run::Parts::check_final_state() {
         return run_until([&is_done] { return is_done(); }, limit);
     };
     const Marks* const goals = marks ? &*marks : nullptr;
-    Settling settling(
-        {scenario, cluster, conditions, *checkers, expectations, goals, is_aborted, advance});
+    Settling settling({scenario,
+                       cluster,
+                       conditions,
+                       *checkers,
+                       expectations,
+                       steps,
+                       goals,
+                       is_aborted,
+                       advance});
     const std::vector<Problem> late_problems = settling.settle();
     if (is_aborted) return;
     checkers->conclude();
@@ -456,6 +461,7 @@ void Run::Parts::end_of_run(RunReport& report) {
     report.side_effects = expectations.side_effects();
     report.properties = expectations.results();
     report.chaos = steps.chaos_counts();
+    report.breach = history.promises().breach();
     if (marks) report.marks = marks->marks();
     if (marks) report.measurements = marks->measurements();
     for (const Testbed& testbed : testbeds) {
@@ -501,17 +507,15 @@ void Run::Parts::end_of_run(RunReport& report) {
     if (writer->error()) report.unread_trace.push_back(writer->error()->text());
 }
 
-// Random faults may end the promises of a run, and its campaign counts that. If the steps of a
-// scenario that demands nothing end them, it has tested next to nothing.
+// If the steps of a scenario that demands nothing lose its metadata, it has tested next to nothing.
 void Run::Parts::judge_without_problems(RunReport& report) {
-    const std::optional<Instant> end = checkers->promises->end_of_promises();
-    report.have_promises_ended = end.has_value();
-    const std::string reason = excuse_for(LossReason::metadata_lost);
-    report.verdict = expectations.summary(
-        end ? fmt::format("little was promised after {}: {}", *end, reason) : "");
+    const bool has_lost_metadata =
+        report.breach && report.breach->reason == LossReason::metadata_lost;
+    report.verdict =
+        expectations.summary(report.breach ? report.breach->text() : "", has_lost_metadata);
     const bool is_experiment =
         next_branch > 0 || !scenario.chaos.empty() || !scenario.timed_faults.empty();
-    if (end && !is_experiment && scenario.always.empty() && scenario.expects.empty())
+    if (has_lost_metadata && !is_experiment && scenario.always.empty() && scenario.expects.empty())
         report.code = RunCode::false_green;
 }
 

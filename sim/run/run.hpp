@@ -8,6 +8,7 @@
 #include "core/trace/file/sink.hpp"
 #include "sim/checkers/violation.hpp"
 #include "sim/history/operation.hpp"
+#include "sim/history/promises.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/run/chaos_counts.hpp"
 #include "sim/run/stored_records.hpp"
@@ -67,7 +68,7 @@ struct RunReport {
     std::string title;
     std::uint64_t seed = 0;
     RunCode code = RunCode::holds;
-    bool have_promises_ended = false;     // it holds, but the voters have lost the metadata
+    std::optional<Breach> breach;         // empty if the run has stayed strict
     std::string verdict;                  // one sentence
     std::vector<std::string> problems;    // why it is not `holds`
     std::vector<Violation> violations;    // expected ones too

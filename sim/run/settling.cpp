@@ -1,6 +1,5 @@
 #include "sim/run/settling.hpp"
 
-#include "core/base/internal_topics.hpp"
 #include "core/broker/reactor.hpp"
 #include "core/metadata/configs/configs.hpp"
 #include "sim/checkers/queue_checks.hpp"
@@ -26,8 +25,8 @@ constexpr Duration help_interval = Duration::seconds(10);
 // An operator who wants to resume the work looks sooner. A backlog would cost most of the run.
 constexpr Duration resuming_help_delay = Duration::seconds(2);
 
-// Waits that Kafka allows to be in vain get this long each, once two helps have changed nothing.
-constexpr Duration outage_patience = Duration::seconds(2);
+// In a wild run, each wait gets this long once two helps have changed nothing.
+constexpr Duration wild_patience = Duration::seconds(2);
 
 // Conditions that are costly to evaluate are tested this often.
 constexpr Duration settling_step = Duration::milliseconds(50);
@@ -100,20 +99,15 @@ bool can_hold_up(const LoadSpec& other, const LoadSpec& load) {
            (member != nullptr && !member->output.empty() && member->output == load.topic);
 }
 
-// A marker can go to any partition, also for an earlier producer with the transactional id. A group
-// also needs the internal topics, and the one for dead letters that any of its workers has set.
-bool needs_topic(const Scenario& scenario, const LoadSpec& load, const std::string& topic) {
-    if (topic == load.topic || transactions_of(load) != nullptr) return true;
-    const std::string group = group_of_load(load);
-    if (group.empty()) {
-        return !std::holds_alternative<ProduceLoad>(load.work) &&
-               !std::holds_alternative<ConsumeLoad>(load.work);
-    }
-    return find_topic(scenario, topic) == nullptr ||
-           std::ranges::any_of(scenario.loads, [&](const LoadSpec& other) {
-               const auto* const worker = std::get_if<WorkerLoad>(&other.work);
-               return worker != nullptr && worker->group == group && worker->dead_letters == topic;
-           });
+using Reign = std::pair<NodeId, LeaderEpoch>;
+
+// Returns the active controller and its epoch, unless it is frozen or has no rival.
+std::optional<Reign> reign_outside(ScenarioCluster& cluster, const std::set<NodeId>& frozen) {
+    const std::optional<NodeId> leader =
+        cluster.setup().controllers.size() > 1 ? cluster.controller() : std::nullopt;
+    const raft::State* const state = leader ? cluster.quorum_state(*leader) : nullptr;
+    if (state == nullptr || frozen.contains(*leader)) return std::nullopt;
+    return Reign(*leader, state->epoch);
 }
 
 }  // namespace
@@ -140,8 +134,9 @@ std::vector<Problem> Settling::settle() {
                            marks->time_left());
     wait_for_transactions();
     wait_for_consumers();
-    if (context_.scenario.is_resumed) resume_producers();
+    if (context_.scenario.is_resumed) resume();
     wait_for_groups();
+    freeze();
     if (checkers_.groups && checkers_.transactions) {  // members may have written more
         cluster_.stop_writing_members();
         poll([this] { return cluster_.are_loads_idle(); }, patience_.requests);
@@ -154,9 +149,7 @@ std::vector<Problem> Settling::settle() {
     const bool was_repaired = are_repairs_done();
     if (are_chores_owed()) wait_for_chores();
     // The end of a fault can restart a server this late, and it has to load its metadata again.
-    const bool owes_metadata = context_.expectations.problems().empty() &&
-                               rotten_count(all_server_names(cluster_.setup())) == 0 &&
-                               !outage_of(Scope::unaffected);
+    const bool owes_metadata = context_.expectations.problems().empty() && !promises_.is_wild();
     // Automatic commits continue, so replicas are compared between two of them. And a leader may
     // still remove a follower from the ISR for a fault that has just been healed, or resign. A
     // server can also be the first to read damage this late, as in a compaction.
@@ -188,6 +181,7 @@ void Settling::heal() {
 // broker keeps the partitions of a failed disk offline, or it ends because of such a failure.
 void Settling::help() {
     next_help_ = world_.now() + help_interval;
+    if (is_frozen_) return;
     cluster_.start_brokers();
     if (++help_count_ > 1) return;
     // A broken broker can keep a fast load busy for ever, and its run has failed anyway.
@@ -210,36 +204,36 @@ void Settling::help() {
 
 // --- waiting ------------------------------------------------------------------------------------
 
-// If Kafka allows that the cluster never settles, it gets only the time until the second help.
-bool Settling::wait(const Condition& is_done, Duration limit, Scope scope) {
+// A wild run may never settle, so it gets only the time until the second help.
+bool Settling::wait(const Condition& is_done, Duration limit) {
     for (Duration left = limit;;) {
         const Duration slice = std::clamp(next_help_ - world_.now(), Duration(), left);
         if (context_.run_until(is_done, slice)) return true;
         left = left - slice;
         if (left == Duration()) return false;
         help();
-        if (help_count_ <= 1 || !outage_of(scope)) continue;
-        next_help_ = world_.now() + outage_patience;
+        if (help_count_ <= 1 || !promises_.is_wild()) continue;
+        next_help_ = world_.now() + wild_patience;
         return false;
     }
 }
 
 // Works like wait(), but does not test the condition after every event.
-bool Settling::poll(const Condition& is_done, Duration limit, Scope scope) {
+bool Settling::poll(const Condition& is_done, Duration limit) {
     Instant next = world_.now();
     const auto is_due_and_done = [&] {
         if (world_.now() < next) return false;
         next = world_.now() + settling_step;
         return is_done();
     };
-    return is_done() || wait(is_due_and_done, limit, scope) || is_done();
+    return is_done() || wait(is_due_and_done, limit) || is_done();
 }
 
-bool Settling::poll_while_reading(const Condition& is_done, Duration limit, Scope scope) {
+bool Settling::poll_while_reading(const Condition& is_done, Duration limit) {
     for (std::int64_t round = 0; round < reading_rounds_max; ++round) {
         const std::int64_t before = read_count();
-        if (poll(is_done, limit, scope)) return true;
-        if (read_count() == before || outage_of(scope) || !obstacle_of_readers().empty()) break;
+        if (poll(is_done, limit)) return true;
+        if (read_count() == before || !obstacle_of_readers().empty()) break;
     }
     return false;
 }
@@ -247,14 +241,12 @@ bool Settling::poll_while_reading(const Condition& is_done, Duration limit, Scop
 // Groups with an obstacle get a short time. The others then get all of theirs.
 void Settling::poll_groups(const Condition& have_all_settled,
                            const AreGroupsDone& are_others_done) {
-    const bool has_obstacle = promises_.any_outage() || !obstacles_of_groups().is_empty();
-    if (has_obstacle ? poll(have_all_settled, help_interval)
-                     : poll_while_reading(have_all_settled, patience_.groups))
-        return;
-    if (!has_obstacle && !promises_.any_outage()) return;
-    poll_while_reading([&] { return are_others_done(obstacles_of_groups()); },
-                       patience_.groups,
-                       Scope::unaffected);
+    if (obstacles_of_groups().is_empty()) {
+        poll_while_reading(have_all_settled, patience_.groups);
+    } else if (!poll(have_all_settled, help_interval)) {
+        poll_while_reading([&] { return are_others_done(obstacles_of_groups()); },
+                           patience_.groups);
+    }
 }
 
 std::int64_t Settling::read_count() const {
@@ -273,7 +265,7 @@ void Settling::demand(bool has_settled,
                       const std::string& name,
                       Duration limit,
                       std::string detail) {
-    if (has_settled || context_.is_aborted || outage_of(Scope::unaffected)) return;
+    if (has_settled || context_.is_aborted || promises_.is_wild()) return;
     if (!detail.empty()) detail.insert(0, ": ");
     context_.expectations.problem(
         {.text = fmt::format("{} {} after the end{}", name, limit, detail), .name = name});
@@ -281,47 +273,10 @@ void Settling::demand(bool has_settled,
 
 // --- obstacles ----------------------------------------------------------------------------------
 
-// No load starts before the topics of the scenario have leaders. And servers that may end hold up
-// everything only if the others are no majority of the voters, or if no broker is among the others.
-std::optional<LossReason> Settling::outage_of(Scope scope) const {
-    const Scenario& setup = cluster_.setup();
-    std::optional<LossReason> any = promises_.any_outage();
-    if (!any && rotten_count(all_server_names(setup)) > 0) any = LossReason::bit_rot;
-    if (!any || scope == Scope::all || !cluster_.are_topics_created()) return any;
-    const auto lacks = [this](const std::vector<std::string>& servers, std::size_t needed) {
-        return !servers.empty() && servers.size() - rotten_count(servers) < needed;
-    };
-    if (lacks(setup.brokers, 1) || lacks(setup.controllers, setup.controllers.size() / 2 + 1) ||
-        lacks(setup.ensemble, setup.ensemble.size() / 2 + 1))
-        return LossReason::bit_rot;
-    return promises_.cluster_outage();
-}
-
-// The operator makes some changes one after the other, so any outage can hold up any of them.
-std::optional<LossReason> Settling::why_unchanged(const std::string& topic) const {
-    return cluster_.is_changing(topic) ? outage_of(Scope::all) : std::nullopt;
-}
-
-std::size_t Settling::rotten_count(const std::vector<std::string>& servers) const {
-    return static_cast<std::size_t>(std::ranges::count_if(servers, [this](const std::string& name) {
-        const std::optional<NodeId> node = world_.find_node(name);
-        return node && checkers_.promises->is_rotten(*node);
-    }));
-}
-
 std::string Settling::own_obstacle(const LoadSpec& load) const {
-    for (const auto& [name, partition] : checkers_.promises->partitions()) {
-        const auto outage = promises_.why_unavailable(name);
-        if (outage && needs_topic(context_.scenario, load, name.topic)) return excuse_for(outage);
-    }
-    for (const TopicSpec& topic : cluster_.setup().topics) {
-        const auto outage = why_unchanged(topic.name);
-        if (outage && needs_topic(context_.scenario, load, topic.name)) return excuse_for(outage);
-    }
-    // The internal topics are created at their first use, and only if enough brokers are running.
-    if (rotten_count(cluster_.setup().brokers) > 0 &&
-        needs_topic(context_.scenario, load, std::string(offsets_topic)))
-        return excuse_for(LossReason::bit_rot);
+    const auto* const session = std::get_if<SessionLoad>(&load.work);
+    if (is_frozen_ && session != nullptr && !session->servers.empty())
+        return load.client + " may know only a faulty server";
     if (checkers_.access != nullptr && !checkers_.access->may_complete(load))
         return load.client + " lacks a permission";
     return lacks_its_registry(world_, load) ? "the registry of " + load.client + " is down" : "";
@@ -335,8 +290,7 @@ std::string Settling::obstacle_of(const LoadSpec& load) const {
     return {};
 }
 
-std::string Settling::obstacle_of_readers() const {
-    if (const auto outage = outage_of(Scope::unaffected)) return excuse_for(outage);
+const std::string& Settling::obstacle_of_readers() const {
     return context_.conditions.history().transactions().obstacle();
 }
 
@@ -372,18 +326,13 @@ const LoadSpec* Settling::waiting_load() const {
 void Settling::wait_for_servers() {
     BrokerFacts& brokers = context_.conditions.group_history().brokers();
     patience_ = patience_for(context_.scenario, cluster_, brokers);
-    const bool may_lack_a_server = rotten_count(all_server_names(cluster_.setup())) > 0;
-    const Scope scope = may_lack_a_server ? Scope::all : Scope::unaffected;
     wait([this] { return cluster_.are_brokers_ready() && cluster_.are_topics_created(); },
-         patience_.readers,
-         scope);
+         patience_.readers);
     patience_ = patience_for(context_.scenario, cluster_, brokers);
-    if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes) &&
-        !outage_of(Scope::all))
+    if (!wait([this] { return cluster_.open_change_count() == 0; }, patience_.changes))
         demand(false, "a change is unfinished", patience_.changes, cluster_.oldest_change_text());
     wait_for_responses();
-    demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers, scope) ||
-               may_lack_a_server,
+    demand(wait([this] { return cluster_.is_metadata_quiet(); }, patience_.servers),
            "controllers and brokers have different metadata",
            patience_.servers);
     if (checkers_.quorum)
@@ -395,9 +344,7 @@ void Settling::wait_for_servers() {
 // Loads with an obstacle may be busy at all times, and the others may be so now and then.
 void Settling::wait_for_responses() {
     if (wait([this] { return cluster_.are_loads_idle(); }, patience_.requests)) return;
-    if (outage_of(Scope::unaffected)) return;
-    const Duration limit = promises_.any_outage() ? patience_.requests : help_interval;
-    if (poll([this] { return waiting_load() == nullptr; }, limit, Scope::unaffected)) return;
+    if (poll([this] { return waiting_load() == nullptr; }, help_interval)) return;
     demand(false, "clients still wait for responses", patience_.requests, waiting_load()->client);
 }
 
@@ -408,15 +355,13 @@ void Settling::wait_for_replicas() {
         return;
     wait([this] { return cluster_.are_replicas_in_sync() && are_records_committed(false); },
          patience_.servers);
-    const auto are_in_sync = [this] { return are_available_partitions_in_sync(); };
-    if (promises_.any_outage()) poll(are_in_sync, patience_.servers, Scope::unaffected);
-    demand(are_in_sync(), "some replicas are not in sync", patience_.servers);
+    demand(cluster_.are_replicas_in_sync(), "some replicas are not in sync", patience_.servers);
 }
 
 // The audit can be the first to read damage, and a repair can take a replica out of the ISR.
 void Settling::wait_for_repairs() {
     if (context_.is_aborted || are_repairs_done()) return;
-    poll([this] { return are_repairs_done(); }, patience_.servers, Scope::unaffected);
+    poll([this] { return are_repairs_done(); }, patience_.servers);
     wait_for_replicas();
 }
 
@@ -424,18 +369,9 @@ bool Settling::are_repairs_done() const {
     return checkers_.damage == nullptr || checkers_.damage->are_repairs_done();
 }
 
-bool Settling::are_available_partitions_in_sync() const {
-    const metadata::ImagePtr image = cluster_.latest_image();
-    if (image == nullptr) return false;
-    bool are_all = true;
-    image->topics.for_each([&](const std::string& name, const metadata::TopicPtr& topic) {
-        std::int32_t index = 0;
-        for (const metadata::PartitionState& state : topic->partitions) {
-            if (promises_.why_unavailable({name, PartitionIndex(index++)})) continue;
-            are_all &= state.leader != no_node && state.isr.size() == state.replicas.size();
-        }
-    });
-    return are_all;
+bool Settling::has_failed() const {
+    return context_.is_aborted || !late_problems_.empty() ||
+           !context_.expectations.problems().empty();
 }
 
 // The auditor reads up to the high watermark. A record with acks=1 can be above it for as long as a
@@ -460,8 +396,7 @@ void Settling::end_guests() {
         return poll(is_done, limit) && !context_.is_aborted;
     };
     const auto obstacle = [this] {
-        const std::string outage = excuse_for(outage_of(Scope::all));
-        return outage.empty() ? obstacle_of_readers() : outage;
+        return promises_.is_wild() ? excuse_for(promises_.breach()->reason) : obstacle_of_readers();
     };
     const Reporter report = context_.expectations.reporter();
     GuestEnding ending(
@@ -474,18 +409,14 @@ void Settling::end_guests() {
 void Settling::wait_for_transactions() {
     TransactionChecks* const transactions = checkers_.transactions;
     if (transactions == nullptr) return;
-    const bool is_blocked = !context_.conditions.history().transactions().obstacle().empty();
-    const bool have_ended = poll_while_reading([&] { return transactions->have_all_ended(); },
-                                               is_blocked ? help_interval : patience_.transactions);
-    if (!have_ended && (outage_of(Scope::all) || !obstacle_of_transactions().empty())) {
+    const bool have_ended =
+        poll_while_reading([&] { return transactions->have_all_ended(); },
+                           obstacle_of_readers().empty() ? patience_.transactions : help_interval);
+    if (!have_ended && !obstacle_of_transactions().empty()) {
         transactions->make_due();
-        poll([&] { return transactions->have_due_ended(); },
-             patience_.transactions,
-             Scope::unaffected);
+        poll([&] { return transactions->have_due_ended(); }, patience_.transactions);
     }
-    if (context_.is_aborted) return;
-    transactions->check_hanging({.of_all = excuse_for(outage_of(Scope::unaffected)),
-                                 .of_later = obstacle_of_transactions()});
+    if (!context_.is_aborted) transactions->check_hanging(obstacle_of_transactions());
 }
 
 bool Settling::has_caught_up(const LoadSpec& consumer) const {
@@ -502,30 +433,26 @@ bool Settling::has_caught_up(const LoadSpec& consumer) const {
     return true;
 }
 
+const LoadSpec* Settling::lagging_consumer(bool includes_stopped) const {
+    for (const LoadSpec& load : cluster_.setup().loads) {
+        if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
+        const bool is_running = world_.is_running(*world_.find_node(load.client));
+        const bool lags = includes_stopped ? context_.conditions.behind(load.client) > 0
+                                           : is_running && !has_caught_up(load);
+        if (lags && obstacle_of(load).empty()) return &load;
+    }
+    return nullptr;
+}
+
 // An expectation may count on a consumer that a fault with `for` is about to start again.
 void Settling::wait_for_consumers() {
-    const LoadSpec* behind = nullptr;
-    const auto have_all = [&](bool includes_stopped) {
-        for (const LoadSpec& load : cluster_.setup().loads) {
-            if (!std::holds_alternative<ConsumeLoad>(load.work)) continue;
-            const bool is_running = world_.is_running(*world_.find_node(load.client));
-            const bool lags = includes_stopped ? context_.conditions.behind(load.client) > 0
-                                               : is_running && !has_caught_up(load);
-            behind = &load;
-            if (lags && obstacle_of(load).empty()) return false;
-        }
-        return true;
-    };
-    if (!context_.scenario.expects.empty()) wait([&] { return have_all(true); }, help_interval);
-    const bool is_blocked = !obstacle_of_readers().empty();
-    if (poll_while_reading([&] { return have_all(false); },
-                           is_blocked ? help_interval : patience_.readers,
-                           Scope::unaffected))
-        return;
-    if (checkers_.transactions != nullptr && std::get<ConsumeLoad>(behind->work).is_read_committed)
-        checkers_.transactions->note_lost_marker(behind->topic);
-    if (!obstacle_of_readers().empty() || !late_problems_.empty() ||
-        !context_.expectations.violations().empty())
+    if (!context_.scenario.expects.empty())
+        wait([this] { return lagging_consumer(true) == nullptr; }, help_interval);
+    poll_while_reading([this] { return lagging_consumer(false) == nullptr; },
+                       obstacle_of_readers().empty() ? patience_.readers : help_interval);
+    const LoadSpec* const behind = lagging_consumer(false);
+    if (behind == nullptr || promises_.is_wild() || !obstacle_of_readers().empty() ||
+        !late_problems_.empty() || !context_.expectations.violations().empty())
         return;
     const std::string name = "a consumer has not caught up";
     late_problems_.push_back(
@@ -534,15 +461,9 @@ void Settling::wait_for_consumers() {
          .affected = {.client = behind->client}});
 }
 
-// This comes after the waits for transactions and consumers, because a new record or a restart can
-// end what would hang otherwise. With acks=0 nothing is acknowledged, and a finished registry
-// accepts no schema.
-void Settling::resume_producers() {
-    if (context_.is_aborted || context_.scenario.brokers.empty() || !late_problems_.empty() ||
-        !context_.expectations.problems().empty() || !obstacle_of_readers().empty())
-        return;
-    // A broker with damaged files may end again and again, and an ISR may then stay too small.
-    if (rotten_count(cluster_.setup().brokers) > 0) return;
+// Gives each producer a record, and returns a load that is not served.
+// With acks=0 nothing is acknowledged, and a finished registry accepts no schema.
+const LoadSpec* Settling::resume_producers() {
     std::vector<std::string> producers;
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (!registry_of(load).empty() || !obstacle_of(load).empty()) continue;
@@ -555,17 +476,82 @@ void Settling::resume_producers() {
     context_.run_until([] { return false; }, Duration::milliseconds(1));
     for (const std::string& name : producers)
         cluster_.send({name});
-    if (!poll([this] { return waiting_load() == nullptr; },
-              patience_.requests,
-              Scope::unaffected)) {
+    if (!poll([this] { return waiting_load() == nullptr; }, patience_.requests))
+        return waiting_load();
+    poll([this] { return are_records_committed(false); }, patience_.servers);
+    return nullptr;
+}
+
+// This comes after the waits for transactions and consumers, because a new record or a restart can
+// end what would hang otherwise.
+void Settling::resume() {
+    if (has_failed() || context_.scenario.brokers.empty() || !obstacle_of_readers().empty()) return;
+    if (const LoadSpec* const load = resume_producers())
         return demand(false,
                       "the healed cluster does not serve a client",
                       patience_.requests,
-                      waiting_load()->client);
-    }
-    poll([this] { return are_records_committed(false); }, patience_.servers);
+                      load->client);
     wait_for_transactions();
     wait_for_consumers();
+}
+
+// --- the frozen phase ---------------------------------------------------------------------------
+
+// Returns the name of a load or a group that does not complete new work, or "".
+std::string Settling::unserved_load() {
+    if (const LoadSpec* const load = resume_producers()) return load->client;
+    const TransactionChecks* const transactions = checkers_.transactions;
+    if (transactions != nullptr && obstacle_of_transactions().empty() &&
+        !poll_while_reading([&] { return transactions->have_all_ended(); }, patience_.transactions))
+        return "a transaction";
+    poll_while_reading([this] { return lagging_consumer(false) == nullptr; }, patience_.readers);
+    if (const LoadSpec* const load = lagging_consumer(false)) return load->client;
+    const QueueChecks queues(cluster_, context_.conditions, {});
+    const auto have_groups_read = [&] {
+        const GroupObstacles obstacles = obstacles_of_groups();
+        return (checkers_.groups == nullptr || checkers_.groups->have_converged(obstacles)) &&
+               (context_.conditions.share_history().is_empty() || queues.have_drained(obstacles));
+    };
+    return poll_while_reading(have_groups_read, patience_.groups) ? "" : "a group";
+}
+
+// The first records meet the faults. The others come when the cluster has had time to notice them.
+void Settling::freeze() {
+    const Scenario& scenario = context_.scenario;
+    if (scenario.frozen_faults.empty() || has_failed() || promises_.is_wild() ||
+        !obstacle_of_readers().empty() || !context_.expectations.violations().empty())
+        return;
+    wait([this] { return cluster_.are_replicas_in_sync() && are_repairs_done(); },
+         patience_.servers);
+    const std::set<NodeId> frozen = context_.steps.freeze();
+    if (frozen.empty()) return;
+    const Duration hold =
+        *std::ranges::max(scenario.frozen_faults, {}, &FaultStep::lasting).lasting;
+    const Reporter report = context_.expectations.reporter();
+    is_frozen_ = true;
+    const Instant noticed = world_.now() + hold;
+    std::optional<Reign> reign = reign_outside(cluster_, frozen);
+    std::string load = unserved_load();
+    context_.run_until([] { return false; }, std::max(noticed - world_.now(), Duration()));
+    if (LivenessChecks* const liveness = checkers_.liveness)
+        poll([liveness] { return liveness->has_recovered(); }, patience_.servers);
+    if (!reign) reign = reign_outside(cluster_, frozen);
+    if (load.empty()) load = unserved_load();
+    if (context_.is_aborted) return;
+    report(property::loads_served,
+           load.empty() ? std::nullopt : std::optional(load + " is not served"));
+    if (reign) {
+        context_.run_until([] { return false; }, hold);
+        const std::string text =
+            fmt::format("{} no longer leads epoch {}", world_.name_of(reign->first), reign->second);
+        report(property::leader_stays,
+               reign == reign_outside(cluster_, frozen) ? std::nullopt : std::optional(text));
+    }
+    is_frozen_ = false;
+    heal();
+    wait_for_servers();
+    wait_for_replicas();
+    wait_for_groups();
 }
 
 // The offsets of a transaction count when its markers are written, which is after its response.
@@ -585,43 +571,19 @@ void Settling::wait_for_groups() {
 void Settling::wait_for_queues() {
     if (context_.conditions.share_history().is_empty()) return;
     const QueueChecks queues(cluster_, context_.conditions, context_.expectations.reporter());
-    // A share partition whose state is lost may stay uninitialized until an operator resets it.
-    const auto have_drained = [&] { return queues.have_drained(); };
-    if (context_.conditions.share_history().state_loss()) {
-        poll(have_drained, help_interval);
-    } else {
-        poll_groups(have_drained, [&](const GroupObstacles& obstacles) {
-            return queues.have_drained(obstacles);
-        });
-    }
+    poll_groups([&] { return queues.have_drained(); },
+                [&](const GroupObstacles& obstacles) { return queues.have_drained(obstacles); });
     if (!context_.is_aborted) queues.conclude(obstacles_of_groups());
 }
 
-// The auditor writes off an unavailable partition that has no leader, and reads all others.
 void Settling::audit() {
-    const auto holds_up = [this, start = world_.now()](const auto& entry) {
-        const std::vector<Loss>& losses = promises_.of(entry.first).losses;
-        const auto reason = promises_.why_unavailable(entry.first);
-        return reason && find_topic(context_.scenario, entry.first.topic) != nullptr &&
-               (reason == LossReason::bit_rot || losses.empty() || losses.back().at < start);
-    };
-    const auto may_be_missing = [this](const TopicSpec& topic) {
-        return why_unchanged(topic.name).has_value();
-    };
-    const auto has_obstacle = [&] {
-        return outage_of(Scope::unaffected) ||
-               std::ranges::any_of(context_.scenario.topics, may_be_missing) ||
-               std::ranges::any_of(checkers_.promises->partitions(), holds_up);
-    };
     bool is_done = false;
     std::optional<std::string> problem;
     cluster_.audit([&](std::optional<std::string> found) {
         is_done = true;
         problem = std::move(found);
     });
-    if (!wait([&] { return is_done; }, patience_.readers) && outage_of(Scope::all))
-        wait([&] { return is_done || has_obstacle(); }, patience_.readers, Scope::unaffected);
-    if (!is_done) {
+    if (!wait([&] { return is_done; }, patience_.readers)) {
         // Uploads may have added to what the brokers must read within their quota.
         const Duration before = patience_.readers;
         patience_ = patience_for(context_.scenario,
@@ -635,7 +597,7 @@ void Settling::audit() {
                               cluster_.audit_progress());
         world_.crash(*world_.find_node("auditor"));  // its callback refers to this call
     }
-    if (!problem || has_obstacle()) return;
+    if (!problem || promises_.is_wild()) return;
     const Phrase summary = phrase("the log cannot be read");
     late_problems_.insert(late_problems_.begin(),
                           {.text = *problem, .name = summary.text(), .summary = summary});
@@ -645,27 +607,16 @@ void Settling::audit() {
 
 // An `expect` describes the state at the end, which further chores would change, so they are then
 // awaited only for an `always` line. And many chores need a healthy cluster, whose absence is
-// reported elsewhere, with all its servers.
+// reported elsewhere.
 bool Settling::are_chores_owed() const {
-    if (rotten_count(all_server_names(cluster_.setup())) > 0) return false;
-    const Expectations& so_far = context_.expectations;
     const auto is_named = [this](const Property* one) {
         return std::ranges::count(context_.scenario.always, one->name, &Always::name) > 0;
     };
     const bool are_wanted = context_.scenario.expects.empty() ||
                             std::ranges::any_of(chore_subject.properties, is_named);
-    return are_wanted && !context_.is_aborted && late_problems_.empty() &&
-           so_far.problems().empty() && so_far.violations().empty() &&
-           !outage_of(Scope::unaffected) &&
-           (context_.scenario.brokers.size() < 2 || are_available_partitions_in_sync());
-}
-
-// A chore that names no partition can need any of them.
-bool Settling::is_held_up(const Chore& chore) const {
-    return std::ranges::any_of(checkers_.promises->partitions(), [&](const auto& entry) {
-        return (promises_.why_unavailable(entry.first) || why_unchanged(entry.first.topic)) &&
-               (chore.partition.empty() || chore.partition == entry.second.text);
-    });
+    return are_wanted && !has_failed() && context_.expectations.violations().empty() &&
+           !promises_.is_wild() &&
+           (context_.scenario.brokers.size() < 2 || cluster_.are_replicas_in_sync());
 }
 
 // This comes after the audit, which would otherwise find fewer records to compare. Chores that
@@ -673,12 +624,7 @@ bool Settling::is_held_up(const Chore& chore) const {
 void Settling::wait_for_chores() {
     const Reporter report = context_.expectations.reporter();
     std::vector<Chore> open = checkers_.list_chores();
-    // No broker removes an object whose record is lost.
-    const bool is_store_known = !promises_.topic_damage(remote_log_metadata_topic);
-    std::erase_if(open, [&](const Chore& one) {
-        return one.within > chore_delay_max || is_held_up(one) ||
-               (one.property == &property::tiers_advance && !is_store_known);
-    });
+    std::erase_if(open, [](const Chore& one) { return one.within > chore_delay_max; });
     for (const Chore& chore : open)
         report.compared(*chore.property);
     std::erase_if(open, [](const Chore& one) { return one.is_done; });

@@ -2,7 +2,8 @@
 
 // Settling: what happens after the end of a scenario. It heals all faults, waits until servers,
 // clients, transactions and groups have come to rest, and has the auditor read the logs. What has
-// not settled within its Patience is reported, unless Kafka allows that it never does.
+// not settled within its Patience is reported, unless the run is wild. In between lies the frozen
+// phase, in which the loads must be served although some servers have a fault that lasts.
 //
 // Each wait ends as soon as its condition holds, so a long limit costs time only in a failing run.
 
@@ -12,6 +13,7 @@
 #include "sim/checkers/group_obstacles.hpp"
 #include "sim/run/marks.hpp"
 #include "sim/run/patience.hpp"
+#include "sim/run/step_runner.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -31,6 +33,7 @@ public:
         const ConditionEvaluator& conditions;
         Checkers& checkers;
         Expectations& expectations;
+        StepRunner& steps;
         const Marks* marks;      // may be null
         const bool& is_aborted;  // then no further event runs
 
@@ -48,30 +51,18 @@ public:
 private:
     using AreGroupsDone = std::function<bool(const GroupObstacles&)>;
 
-    // What a condition is about: the whole cluster, or only what needs no unavailable partition.
-    enum class Scope : std::uint8_t { all, unaffected };
-
     void heal();
     void help();
-    bool wait(const Condition& is_done, Duration limit, Scope scope = Scope::all);
-    bool poll(const Condition& is_done, Duration limit, Scope scope = Scope::all);
-    bool poll_while_reading(const Condition& is_done, Duration limit, Scope scope = Scope::all);
+    bool wait(const Condition& is_done, Duration limit);
+    bool poll(const Condition& is_done, Duration limit);
+    bool poll_while_reading(const Condition& is_done, Duration limit);
     void demand(bool has_settled, const std::string& name, Duration limit, std::string detail = {});
     void poll_groups(const Condition& have_all_settled, const AreGroupsDone& are_others_done);
-
-    // Says why Kafka allows that nothing in the scope settles.
-    std::optional<LossReason> outage_of(Scope scope) const;
-
-    // Says why the operator may never complete an open change of the topic.
-    std::optional<LossReason> why_unchanged(const std::string& topic) const;
-
-    // Counts the servers that may never start again, because they cannot repair a file.
-    std::size_t rotten_count(const std::vector<std::string>& servers) const;
 
     // Each says why Kafka allows that clients never complete their work; empty if it does not.
     std::string own_obstacle(const LoadSpec& load) const;
     std::string obstacle_of(const LoadSpec& load) const;
-    std::string obstacle_of_readers() const;
+    const std::string& obstacle_of_readers() const;
     std::string obstacle_of_transactions() const;
     GroupObstacles obstacles_of_groups() const;
 
@@ -81,8 +72,12 @@ private:
     void wait_for_repairs();
     void end_guests();
     void wait_for_transactions();
+    const LoadSpec* lagging_consumer(bool includes_stopped) const;
     void wait_for_consumers();
-    void resume_producers();
+    const LoadSpec* resume_producers();
+    void resume();
+    void freeze();
+    std::string unserved_load();
     void wait_for_groups();
     void wait_for_queues();
     void audit();
@@ -91,8 +86,7 @@ private:
     bool are_chores_owed() const;
     const LoadSpec* waiting_load() const;
     bool are_repairs_done() const;
-    bool are_available_partitions_in_sync() const;
-    bool is_held_up(const Chore& chore) const;
+    bool has_failed() const;
     bool has_caught_up(const LoadSpec& consumer) const;
     bool are_records_committed(bool of_internal_topics) const;
     std::int64_t read_count() const;
@@ -105,6 +99,7 @@ private:
     Patience patience_;
     Instant next_help_;
     std::int64_t help_count_ = 0;
+    bool is_frozen_ = false;  // then nobody helps
     std::vector<Problem> late_problems_;
 };
 

@@ -62,6 +62,15 @@ std::string missing_node(const std::string& name) {
     return "no such node at this time";
 }
 
+// Returns the crash that takes the place of a power loss, whose last value is its crash model.
+std::optional<FaultStep> without_power_loss(FaultStep step) {
+    if (step.kind != &kind_of(PowerLoss{}) && step.kind != &kind_of(PowerLossAt{}))
+        return std::nullopt;
+    step.kind = step.kind == &kind_of(PowerLoss{}) ? &kind_of(Crash{}) : &kind_of(CrashAt{});
+    step.values.pop_back();
+    return step;
+}
+
 const char* removal_name(const RemoveStep& step) {
     if (step.what == RemoveStep::What::node) return "remove";
     return step.what == RemoveStep::What::topic ? "remove-topic" : "remove-group";
@@ -631,16 +640,53 @@ std::optional<Skip> StepRunner::happen(FaultStep step) {
         if (!node) return Skip::no_target;
         nodes.push_back(*node);
     }
+    if (nodes.size() == 2 && nodes.front() == nodes.back()) return Skip::no_target;
     if (!nodes.empty() && operation_refusal(kind, nodes.front())) return Skip::no_target;
     if (const auto skip = nodes.empty() ? std::nullopt : admit_by_chance(kind, nodes.front()))
         return skip;
     if (kind.is_damage() && !aim_damage(step, cluster_.world().disk(nodes.front()), 0))
         return Skip::no_target;
+    const FaultStep exact = kind.is_damage() ? aimed(step, nodes.front()) : step;
+    if (!nodes.empty() && !passes_gate(exact, nodes.front())) {
+        const std::optional<FaultStep> milder = without_power_loss(step);
+        return milder ? happen(*milder) : Skip::data_budget;
+    }
     if (on_random_fault_) on_random_fault_({cluster_.world().now() - Instant(), step});
-    const Injected injected = carry_out(step, nodes);
+    const Injected injected = carry_out(exact, nodes);
     if (kind.is_in_world()) by_chance_.insert(injected.id);
     lasts(injected, step);
     return std::nullopt;
+}
+
+// An `always` or `expect` line demands more than Kafka promises after any faults.
+bool StepRunner::passes_gate(const FaultStep& step, NodeId node) const {
+    if (!scenario_.has_gate && scenario_.always.empty() && scenario_.expects.empty()) return true;
+    const std::string path =
+        step.kind->is_damage() ? std::get<std::string>(step.values.front()) : "";
+    return gate_->admits(*step.kind, node, path, scenario_.has_gate);
+}
+
+std::set<NodeId> StepRunner::freeze() {
+    std::set<NodeId> frozen;
+    for (const FaultStep& step : scenario_.frozen_faults) {
+        std::vector<NodeId> nodes;
+        for (const std::string& name : step.nodes) {
+            if (const std::optional<NodeId> node = node_of(name)) nodes.push_back(*node);
+        }
+        std::set<NodeId> all = frozen;
+        if (!nodes.empty()) all.insert(nodes.front());
+        std::optional<Skip> skip;
+        if (nodes.size() < step.nodes.size() || nodes.empty() || refusal_of(step)) {
+            skip = Skip::no_target;
+        } else if (!gate_->can_do_without(all)) {
+            skip = Skip::data_budget;
+        }
+        if (!chaos_.count(name_of_frozen(step), *step.kind, skip)) continue;
+        const Injected injected = carry_out(step, nodes);
+        if (step.kind->is_in_world()) by_chance_.insert(injected.id);
+        frozen = std::move(all);
+    }
+    return frozen;
 }
 
 // Returns why a random fault may not strike the node now.
@@ -650,8 +696,6 @@ std::optional<Skip> StepRunner::admit_by_chance(const FaultKind& kind, NodeId no
     if ((!is_at_work && !kind.is_damage()) || cluster_.is_removed(node)) return Skip::not_running;
     if (find_guest(scenario_, world.name_of(node)) != nullptr && !can_strike_guest(kind))
         return Skip::no_target;
-    const bool has_demands = !scenario_.always.empty() || !scenario_.expects.empty();
-    if (has_demands && is_too_much_(node, kind.harm)) return Skip::data_budget;
     if (kind.operation == FaultOperation::upgrade && cluster_.metadata(node) == nullptr)
         return Skip::not_running;
     return std::nullopt;

@@ -4,6 +4,7 @@
 
 #include "sim/checkers/conditions/condition_evaluator.hpp"
 #include "sim/checkers/expectations.hpp"
+#include "sim/checkers/promises/promise_model.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 #include "sim/language/scenario.hpp"
 #include "sim/run/chaos.hpp"
@@ -63,11 +64,12 @@ public:
         on_random_fault_ = std::move(listener);
     }
 
-    // A scenario with an `always` or `expect` line demands more than Kafka promises after any
-    // faults. So its random faults are skipped if `is_too_much` returns true.
-    void limit_chaos(UniqueFunction<bool(NodeId, FaultHarm)> is_too_much) {
-        is_too_much_ = std::move(is_too_much);
-    }
+    // The model is the gate of the random faults. It must outlive the run.
+    void limit_chaos(const PromiseModel& gate) { gate_ = &gate; }
+
+    // Injects the faults of the `chaos frozen` lines that the cluster can bear, and returns their
+    // nodes. The faults last until the world heals them.
+    std::set<NodeId> freeze();
 
     // Called with every event of the trace.
     void see(const trace::Event& event) { chaos_.see(event); }
@@ -111,6 +113,7 @@ private:
     void end_fault(const Injected& fault);
     void start_again(FaultId after, NodeId node);
     std::optional<Skip> happen(FaultStep step);
+    bool passes_gate(const FaultStep& step, NodeId node) const;
     std::optional<Skip> admit_by_chance(const FaultKind& kind, NodeId node);
     void resume(NodeId node);
     std::optional<std::string> refusal_of(const FaultStep& step);
@@ -134,7 +137,7 @@ private:
     std::set<FaultId> by_chance_;
     UniqueFunction<void(const TimedFault&)> on_random_fault_;
     UniqueFunction<void()> on_block_;
-    UniqueFunction<bool(NodeId, FaultHarm)> is_too_much_;
+    const PromiseModel* gate_ = nullptr;
     ChaosPlay chaos_;
     Narrator narrator_;
 };

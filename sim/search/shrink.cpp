@@ -226,6 +226,7 @@ private:
     }
 
     void drop_faults() {
+        drop_from(&Scenario::frozen_faults);
         drop_from(&Scenario::timed_faults);
         drop_from(&Scenario::branches);
         drop_from(&Scenario::uses);
@@ -392,7 +393,7 @@ std::optional<Shrunk> shrink(Scenario scenario, const ShrinkOptions& options) {
 }
 
 std::size_t fault_count(const Scenario& scenario) {
-    std::size_t count = scenario.timed_faults.size();
+    std::size_t count = scenario.timed_faults.size() + scenario.frozen_faults.size();
     for (const Block& block : scenario.blocks) {
         for (const Step& step : block.steps)
             count += std::holds_alternative<FaultStep>(step) ? 1U : 0U;

@@ -212,8 +212,23 @@ inline constexpr Property no_commit_stall{
         "fail.",
     .violated = tr_later("a partition has stopped committing records")};
 
+inline constexpr Property loads_served{
+    .name = "loads-served",
+    .needs = Need::brokers,
+    .statement =
+        "In the frozen phase, each producer gets a new record acknowledged, and each consumer and "
+        "group receives it, although nobody helps.",
+    .violated = tr_later("clients are not served, although enough servers work")};
+
+inline constexpr Property leader_stays{
+    .name = "leader-stays",
+    .needs = Need::controllers,
+    .statement = "In the frozen phase, no election deposes an active controller that has no fault.",
+    .violated = tr_later("a healthy controller was deposed"),
+    .source = "KIP-996"};
+
 inline constexpr const Property* availability_list[]{
-    &quorum_available, &partitions_available, &no_commit_stall};
+    &quorum_available, &partitions_available, &no_commit_stall, &loads_served, &leader_stays};
 
 }  // namespace property
 

@@ -91,14 +91,13 @@ inline constexpr Property retention_legal{
 
 inline constexpr Property damage_survived{
     .name = "damage-survived",
-    .statement =
-        "Servers report, contain and repair the damage of their files. Damage on one node excuses "
-        "no lost record, no wrong response and no end of another node."};
+    .statement = "Servers report, contain and repair the damage of their files."};
 
 inline constexpr Property damage_reported{
     .name = "damage-reported",
     .part_of = &damage_survived,
-    .statement = "A server reports the damage that it has read, or that its scrubber had time for.",
+    .not_promised = "some damage looks like the result of a crash",
+    .statement = "A server reports the damage that it has read.",
     .violated = tr_later("a damaged file was not noticed")};
 
 inline constexpr Property no_false_damage{
@@ -114,15 +113,17 @@ inline constexpr Property damaged_replica_waits{
     .violated = tr_later("a replica leads without its damaged records"),
     .source = "Alagappan and others, 2018"};
 
-inline constexpr Property damage_repaired{
-    .name = "damage-repaired",
-    .part_of = &damage_survived,
-    .statement = "Such damage is gone at the end, unless the server had the only copy.",
-    .violated = tr_later("a damaged file was not repaired")};
+inline constexpr Property damage_repaired{.name = "damage-repaired",
+                                          .part_of = &damage_survived,
+                                          .statement =
+                                              "At the end, a running server has repaired each file "
+                                              "that it has reported, and its log is whole.",
+                                          .violated = tr_later("a damaged file was not repaired")};
 
 inline constexpr Property last_copy_kept{
     .name = "last-copy-kept",
     .part_of = &damage_survived,
+    .not_promised = "damage at the end of a log can look like a torn write",
     .statement = "A server with the only copy of a damaged log removes no synced batch of it.",
     .violated = tr_later("intact records were removed with the damaged ones")};
 

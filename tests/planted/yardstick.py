@@ -100,7 +100,7 @@ def build(root: Path, mutants: Iterable[Mutant], jobs: int) -> Path:
         scratch.copy_from(root, changed | {HEADER: (ROOT / HEADER).read_bytes()})
         scratch.output("cmake", "--preset", "release", "-DCMAKE_CXX_FLAGS=-O2 -g0 -w",
                        *(f"-DGLASSLOG_{part}=OFF" for part in ("LTO", "GUI", "SERDE", "TESTS")))
-        print("building the mutants: about 20 CPU-minutes the first time", file=sys.stderr)
+        print("building the mutants: about 30 CPU-minutes the first time", file=sys.stderr)
         scratch.build("glasslog")
         built = scratch.folder / BUILD / "bin/glasslog"
         program = FOLDER / hashlib.sha256(built.read_bytes()).hexdigest()[:12] / "glasslog"

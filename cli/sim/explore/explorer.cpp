@@ -4,7 +4,9 @@
 #include "cli/sim/scenario_file.hpp"
 #include "core/base/random.hpp"
 #include "core/base/text/nearest_word.hpp"
+#include "core/base/text/parse.hpp"
 #include "core/os/os_clock.hpp"
+#include "sim/fuzz/subjects.hpp"
 #include "sim/language/parser/guest_parser.hpp"
 #include "sim/mistakes/mistakes.hpp"
 #include "sim/run/chaos.hpp"
@@ -44,12 +46,14 @@ Counts effects_of(const sim::Scenario& requested, const RecordedRun& run) {
 // A line that a strategy has added does not have to inject anything, so such lines count as one.
 Tally tally_of(const sim::Scenario& requested, const sim::RunReport& report) {
     Tally tally{report.properties, {.skipped = report.chaos.skipped}};
-    tally.runs_without_promises = report.have_promises_ended ? 1 : 0;
+    tally.runs_without_promises = report.breach ? 1 : 0;
     for (const auto& entry : report.chaos.injected) {
         const auto& [line, count] = entry;
         const auto has_name = [&entry](const auto& own) { return name_of(own) == entry.first; };
-        const bool is_requested = std::ranges::any_of(requested.chaos, has_name) ||
-                                  std::ranges::any_of(requested.timed_faults, has_name);
+        const bool is_requested =
+            std::ranges::any_of(requested.chaos, has_name) ||
+            std::ranges::any_of(requested.timed_faults, has_name) ||
+            std::ranges::count(requested.frozen_faults, line, sim::name_of_frozen) > 0;
         if (is_requested || count > 0)
             tally.chaos.injected[is_requested ? line : "added by the strategy"] += count;
     }
@@ -66,7 +70,7 @@ Counts generated_effects(const RecordedRun& run) {
 
 Tally generated_tally(const sim::RunReport& report) {
     Tally tally{report.properties, {.skipped = report.chaos.skipped}};
-    tally.runs_without_promises = report.have_promises_ended ? 1 : 0;
+    tally.runs_without_promises = report.breach ? 1 : 0;
     std::erase_if(tally.properties, [](const sim::PropertyResult& one) {
         return one.standing < sim::Standing::held;
     });
@@ -75,11 +79,22 @@ Tally generated_tally(const sim::RunReport& report) {
     return tally;
 }
 
+Expected<sim::fuzz::Feature, InputError> subject_named(const std::string& name) {
+    if (const sim::fuzz::FeatureKind* const kind = sim::fuzz::find_feature(name))
+        return kind->feature;
+    const std::string meant = nearest_word(name, sim::fuzz::feature_names());
+    return Unexpected{
+        InputError{"--focus",
+                   fmt::format("there is no subject '{}'", name),
+                   fmt::format("one of {}", fmt::join(sim::fuzz::feature_names(), ", ")),
+                   meant.empty() ? "" : fmt::format("did you mean '{}'?", meant)}};
+}
+
 Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzOptions& options, GuestPolicy policy) {
     sim::fuzz::Recipe recipe;
-    if (!options.mistake.empty())
-        recipe.mistake =
-            TRY(sim::find_mistake(options.mistake, sim::Simulation::scenario, "--mistake"))->name;
+    recipe.mistake = options.mistake;
+    if (!options.mistake.empty() && sim::mistake_named(options.mistake) == nullptr)
+        TRY(sim::find_mistake(options.mistake, sim::Simulation::scenario, "--mistake"));
     if (!options.guests.empty()) {
         sim::Scenario guests = TRY(read_scenario(options.guests, policy));
         if (!sim::has_guests(guests))
@@ -89,17 +104,10 @@ Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzOptions& options, Gu
                                          {}}};
         recipe.guests = std::make_shared<sim::Scenario>(std::move(guests));
     }
-    if (options.focus.empty()) return recipe;
-    if (const sim::fuzz::FeatureKind* const kind = sim::fuzz::find_feature(options.focus)) {
-        recipe.focus = kind->feature;
-        return recipe;
+    for (const std::string_view name : split_list(options.focus, ',')) {
+        if (!name.empty()) recipe.foci.push_back(TRY(subject_named(std::string(name))));
     }
-    const std::string meant = nearest_word(options.focus, sim::fuzz::feature_names());
-    return Unexpected{
-        InputError{"--focus",
-                   fmt::format("there is no subject '{}'", options.focus),
-                   fmt::format("one of {}", fmt::join(sim::fuzz::feature_names(), ", ")),
-                   meant.empty() ? "" : fmt::format("did you mean '{}'?", meant)}};
+    return recipe;
 }
 
 std::string hash_of_text(const std::string& text) {
@@ -184,6 +192,12 @@ private:
         result.marks = generated_marks(run.report, run.events);
         result.features = sim::fuzz::features_in(*scenario, run.report, run.events);
         result.tally = generated_tally(run.report);
+        if (run.report.code != sim::RunCode::violated && !recipe.guests) {
+            if (auto direct = sim::fuzz::run_direct(recipe.seed, recipe.foci, recipe.mistake)) {
+                result.failure = std::move(direct->failure);
+                result.direct = std::move(direct->command);
+            }
+        }
         return completed_line(*scenario, std::move(result), std::move(run));
     }
 
@@ -191,14 +205,14 @@ private:
         result.hash = fmt::format("{:016x}", run.report.hash);
         result.simulated_ms = run.report.simulated.milliseconds();
         result.coverage = coverage_.add(run.events);
-        result.failure = sim::first_failure(run.report);
+        if (!result.failure) result.failure = sim::first_failure(run.report);
         if (run.report.code == sim::RunCode::refused) result.refusal = run.report.verdict;
         // A guest may have a source of chance that we do not control, so some runs are repeated.
         if (sim::has_guests(scenario) &&
             (result.failure || result.key.seed == exploration_.first_seed))
             result.is_diverged = sim::run_scenario(scenario, scenario.seed).hash != run.report.hash;
         trace::Timeline timeline;
-        if (result.failure && timeline.append(std::move(run.events)))
+        if (result.failure && result.direct.empty() && timeline.append(std::move(run.events)))
             result.shape = sim::causal_shape(timeline, run.report.faults);
         return line_of(result);
     }

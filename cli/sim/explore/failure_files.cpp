@@ -58,7 +58,7 @@ void write_failures(const std::string& directory,
                     Summary& summary) {
     std::vector<std::pair<RunResult, sim::Scenario>> runs;
     for (RunResult& run : summary.first_failures()) {
-        if (summary.has_file(run.failure->name)) continue;
+        if (summary.has_file(run.failure->name) || !run.direct.empty()) continue;
         if (auto scenario = scenario_of(run)) {
             runs.emplace_back(std::move(run), std::move(*scenario));
         } else {

@@ -3,6 +3,7 @@
 #include "cli/common/messages.hpp"
 #include "cli/sim/guests/test_plan.hpp"
 #include "core/base/random.hpp"
+#include "core/base/text/printable.hpp"
 #include "core/os/process.hpp"
 
 #include <fmt/format.h>
@@ -29,6 +30,7 @@ std::string time_text(std::int64_t ms) {
 
 // The options that repeat the run.
 std::string arguments_of(const RunResult& run) {
+    if (!run.direct.empty()) return run.direct;
     if (run.is_generated()) {
         const std::string words =
             run.request.is_known() ? run.request.fuzz.command() : run.scenario;
@@ -150,6 +152,7 @@ std::string line_of(const RunResult& result) {
         json["failure"] = {{"name", result.failure->name},
                            {"text", result.failure->text},
                            {"shape", result.shape}};
+        if (!result.direct.empty()) json["failure"]["direct"] = result.direct;
     }
     return to_line(json);
 }
@@ -187,6 +190,7 @@ std::optional<RunResult> parse_result(std::string_view line) try {
         json["failure"].at("name").get_to(result.failure.emplace().name);
         json["failure"].at("text").get_to(result.failure->text);
         json["failure"].at("shape").get_to(result.shape);
+        result.direct = json["failure"].value("direct", "");
     }
     return result;
 } catch (const Json::exception&) {
@@ -340,7 +344,9 @@ std::string Summary::text_of(const Finding& finding) {
     if (!finding.file.empty())
         return text + fmt::format("  run it: {} sim run {}\n", program_name(), finding.file);
     if (first.is_generated())
-        return text + fmt::format("  repeat it: {} sim {}\n", program_name(), arguments_of(first));
+        return text + fmt::format("  repeat it: {} sim {}\n",
+                                  program_name(),
+                                  printable_line(arguments_of(first)));
     text += fmt::format("  repeat it: {} sim run {}\n", program_name(), arguments_of(first));
     return text +
            fmt::format("  shrink it: {} sim shrink {}\n", program_name(), arguments_of(first));
@@ -395,6 +401,7 @@ Json Summary::json() const {
         Json failure{{"name", name}};
         failure.update(json_of_group(finding.all.count, finding.all.first));
         failure["seeds"] = finding.seeds;
+        if (!finding.all.first.direct.empty()) failure["direct"] = finding.all.first.direct;
         if (!finding.file.empty()) failure["file"] = finding.file;
         for (const auto& [shape, group] : finding.shapes)
             failure["shapes"][shape] = json_of_group(group.count, group.first);

@@ -43,7 +43,7 @@ struct Part {
 
 // The options of `sim fuzz` that decide what a seed draws. Each may be empty.
 struct FuzzOptions {
-    std::string focus;
+    std::string focus;  // names with commas between them
     std::string mistake;
     std::string guests;  // a scenario file
 
@@ -93,8 +93,9 @@ struct RunResult {
     Tally tally;
     sim::fuzz::Features features;  // only for a generated scenario
     std::optional<sim::Failure> failure;
-    std::string shape;         // the causal shape of the failure
-    std::string refusal;       // why a guest cannot be simulated
+    std::string shape;    // the causal shape of the failure
+    std::string direct;   // if a direct simulation has failed: the words after `sim` that repeat it
+    std::string refusal;  // why a guest cannot be simulated
     bool is_diverged = false;  // a second run with this key had other events
     Part part;                 // The run belongs to this part of its search.
     Request request;

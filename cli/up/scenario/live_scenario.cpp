@@ -115,6 +115,8 @@ private:
 
     Expected<void, InputError> add_random_faults() {
         sim::Scenario simulated = live_.scenario;
+        if (!simulated.frozen_faults.empty())
+            return refuse(simulated.frozen_faults.front().place, "'chaos frozen'");
         std::vector<sim::TimedFault> faults = simulated.timed_faults;
         for (const sim::Chaos& line : simulated.chaos) {
             for (const sim::ChaosKind& kind : line.kinds)

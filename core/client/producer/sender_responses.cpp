@@ -155,10 +155,11 @@ void Producer::Sender::retry(const Sent& sent, const ClientError& error, Stored 
     // A leader with a full disk hands its partition over, but the disk remains the cause.
     if (error.code != protocol::WireError::not_leader_or_follower) batch->refusal.reset();
     if (error.code == protocol::WireError::kafka_storage_error) batch->refusal = error;
+    // Also for a batch that has no time left: the next one would go to the same silent leader.
+    want_metadata();
     if (batch->deadline <= now)
         return fail_records(sent.partition, *batch, batch->refusal.value_or(error));
     queue.give_back(std::move(batch), now + cluster_.config().retry_backoff);
-    want_metadata();
 }
 
 void Producer::Sender::complete(const Sent& sent, Offset base, std::int64_t append_time) {

@@ -1,11 +1,8 @@
 // Follows the topics, their settings and their elections; a part of PromiseModel.
 
 #include "core/config/settings/logs.hpp"
-#include "core/metadata/controller/unclean_recovery.hpp"
-#include "core/metadata/image/directories.hpp"
 #include "core/metadata/image/features.hpp"
 #include "core/metadata/image/node_sets.hpp"
-#include "core/storage/log_directories.hpp"
 #include "core/zookeeper_mode/coordination.hpp"
 #include "sim/checkers/promises/promise_model.hpp"
 
@@ -81,8 +78,7 @@ void PromiseModel::adopt(metadata::ImagePtr image, const metadata::Image* ancest
             if (present != nullptr) change_topic(*before, ancestor, **present);
         });
     for (auto& [node, machine] : machines_) {
-        if (has_new_registration(*before, *image_, node))
-            machine.is_unclean = machine.is_wiped = false;
+        if (has_new_registration(*before, *image_, node)) machine.is_wiped = false;
     }
 }
 
@@ -124,49 +120,26 @@ void PromiseModel::change_topic(const metadata::Image& before,
 
 void PromiseModel::change_partition(TrackedPartition& partition, const PartitionChange& change) {
     const metadata::PartitionState& state = change.after;
+    const bool may_be_unclean = allows_unclean_election(partition, change);
+    const bool is_requested = history_.operations().may_elect_uncleanly(partition.name);
     // A partition that has lost its leader before the upgrade to the ELR keeps its last member.
-    const bool keeps_member = change.before.leader == no_node && !change.before.isr.empty();
-    const bool has_elr =
-        image_->features.contains(std::string(metadata::elr_version)) && !keeps_member;
+    const bool has_elr = image_->features.contains(std::string(metadata::elr_version)) &&
+                         (state.leader != no_node || state.isr.empty());
+    partition.compares_logs =
+        (has_elr || partition.is_zookeeper_mode) && !may_be_unclean && !is_requested;
     // One image can show an election together with the end of its winner, which stays eligible.
     const std::vector<NodeId>& chosen =
         state.isr.empty() ? state.eligible_leader_replicas : state.isr;
-    // A leader is judged by the rules of its election, although it may take over only after an
-    // upgrade or a reassignment has changed them. If it is fenced before that, it stays eligible,
-    // and is elected again without a comparison of logs (KIP-966).
-    const bool has_waiting_winner =
-        chosen.size() == 1 && chosen == partition.guardians &&
-        replica_of(partition, chosen.front()).last_alone > partition.leader_epoch;
-    if (change.before.leader == no_node || state.leader_epoch != change.before.leader_epoch) {
-        partition.compares_logs = state.replicas.size() > 1 &&
-                                  (has_elr || partition.is_zookeeper_mode) &&
-                                  (partition.compares_logs || !has_waiting_winner);
-    }
-    partition.was_elected_uncleanly = history_.operations().may_elect_uncleanly(partition.name);
-    const Instant now = cluster_.world().now();
-    if (change.before.leader != no_node) partition.leaderless_since = now;
-    const auto is_unregistered = [&](NodeId node) { return image_->find_broker(node) == nullptr; };
-    if (state.leader != no_node && state.leader_epoch != change.before.leader_epoch) {
-        partition.may_have_stopped_waiting =
-            (has_waiting_winner && partition.may_have_stopped_waiting) ||
-            now - partition.leaderless_since >= metadata::repair_patience ||
-            (!partition.is_zookeeper_mode && std::ranges::any_of(state.replicas, is_unregistered));
-    }
     const bool has_outsiders_only =
         !chosen.empty() && metadata::without(chosen, partition.guardians) == chosen;
     if ((has_outsiders_only || hides_unclean_election(change)) && !change.before.replicas.empty() &&
-        !has_steady_candidate(change) &&
-        (allows_unclean_election(partition, change) || partition.was_elected_uncleanly)) {
-        if (!allows_unclean_election(partition, change))
-            history_.operations().end_election_request(partition.name);
+        !has_steady_candidate(change) && (may_be_unclean || is_requested)) {
+        if (!may_be_unclean) history_.operations().end_election_request(partition.name);
         partition.guardians.clear();
-        for (const NodeId node : chosen)
-            replica_of(partition, node).shortage = {LossReason::unclean_election,
-                                                    state.leader_epoch};
+        partition.exposure = LossReason::unclean_election;
+        make_wild(LossReason::unclean_election);
     }
     partition.guardians = next_guardians(partition.guardians, change);
-    if (partition.guardians == std::vector{state.leader})
-        replica_of(partition, state.leader).last_alone = state.leader_epoch;
     for (auto& [machine, replica] : partition.replicas) {
         if (!metadata::contains(state.replicas, replica.broker)) replica.is_unassigned = true;
     }
@@ -176,7 +149,7 @@ void PromiseModel::change_partition(TrackedPartition& partition, const Partition
             !metadata::contains(change.before.replicas, node))
             partition.damage(replica_of(partition, node), LossReason::disk_replaced);
     }
-    update_outage(partition);
+    review(partition);
 }
 
 // In ZooKeeper mode, the controller may not have read a change of the setting yet.
@@ -193,38 +166,6 @@ bool PromiseModel::allows_unclean_election(const TrackedPartition& partition,
         if (partition.is_zookeeper_mode) return machine.image && allows(*machine.image, machine);
         return allows(change.image_before, machine) || allows(change.image_after, machine);
     });
-}
-
-// A controller that compares no logs waits for the last guardian. If its log directory is another
-// one, it waits for ever, unless an operator allows an unclean election (KIP-858).
-void PromiseModel::update_outage(TrackedPartition& partition) const {
-    const metadata::PartitionState& state = partition.state;
-    partition.fate.outage.reset();
-    if (partition.name.topic == metadata_topic &&
-        (controllers_.is_blocked_by_damage() || ensemble_.is_blocked_by_damage()))
-        partition.fate.outage = LossReason::bit_rot;
-    // A broker that does not start never opens a new replica either.
-    for (const NodeId broker : state.replicas) {
-        if (is_rotten(broker)) partition.fate.outage = LossReason::bit_rot;
-    }
-    for (const auto& [machine, replica] : partition.replicas) {
-        if (!metadata::contains(state.replicas, replica.broker)) continue;
-        if (partition.is_beyond_repair(replica)) partition.fate.outage = LossReason::bit_rot;
-        const bool is_awaited = metadata::contains(partition.guardians, replica.broker) ||
-                                metadata::contains(state.last_known_elr, replica.broker);
-        const bool is_replaced =
-            replica.damage == LossReason::disk_replaced ||
-            (replica.shortage && replica.shortage->reason == LossReason::disk_replaced);
-        // A directory that fails at a start has no id. If it returns with an empty log, the broker
-        // cannot tell it from a new disk, whose election would empty the other replicas.
-        const bool looks_replaced =
-            state.replicas.size() > 1 &&
-            metadata::directory_of(state, replica.broker) == storage::unknown_directory &&
-            replica.log.batches.empty();
-        if (state.leader == no_node && is_awaited && (is_replaced || looks_replaced) &&
-            !partition.compares_logs)
-            partition.fate.outage = LossReason::disk_replaced;
-    }
 }
 
 }  // namespace glasslog::sim

@@ -3,7 +3,6 @@
 #include "sim/checkers/promises/promise_model.hpp"
 
 #include "core/coordinator/transaction/driver/transaction_topic.hpp"
-#include "core/protocol/batch/record_batch.hpp"
 #include "core/storage/checkpoints.hpp"
 #include "core/storage/names.hpp"
 #include "core/trace/kinds/security.hpp"
@@ -35,44 +34,15 @@ const std::vector<std::string>& first_voters(const Scenario& scenario) {
     return is_single ? scenario.brokers : scenario.controllers;
 }
 
-std::string own_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
-    return folder_of(disk, partition.text, partition.topic_id);
-}
-
 // The files can differ from what the trace has shown: a failed write can leave whole batches, a
 // power loss can undo a truncation, and the disk can be another one.
-//
-// A damaged segment within the log keeps its batches, because no event shows those that its repair
-// brings back. WithoutWounds cannot always supply them, because a repair in part replaces the file.
 ReplicaLog log_in_files(const DiskImage& disk,
                         const std::string& folder,
-                        const kinds::LogOpened& opened,
-                        const TrackedReplica& replica) {
-    const ReplicaLog& former = replica.log;
-    ReplicaLog log;
-    const std::vector<Offset> bases = bases_without_stand_ins(disk, folder);
-    for (const Offset base : bases) {
-        const auto next = std::ranges::upper_bound(bases, base);
-        const bool keeps_batches = replica.unrepaired_segments.contains(base) &&
-                                   next != bases.end() &&
-                                   *next <= std::min(former.end, opened.log_end);
-        const Bytes bytes =
-            *disk.contents(FileSegment{folder, base, ""}.path(storage::SegmentFile::log));
-        ByteView rest = bytes.view();
-        while (const auto batch = protocol::BatchView::read(rest)) {
-            // What follows the end of an incomplete log may have any offset.
-            if (!log.batches.empty() && log.batches.back().last + 1 >= opened.log_end) break;
-            if (keeps_batches && batch->last_offset() >= former.start) break;
-            rest = rest.subspan(batch->size());
-            log.batches.push_back(
-                {batch->base_offset(), batch->last_offset(), batch->leader_epoch(), batch->crc()});
-        }
-        if (keeps_batches)
-            log.batches.insert(log.batches.end(), former.from(base), former.from(*next));
-    }
+                        const kinds::LogOpened& opened) {
+    ReplicaLog log{.batches = batches_in(disk, folder, opened.log_end), .is_open = true};
+    const std::vector<Offset> bases = bases_in(disk, folder, storage::SegmentFile::log);
     log.cut_to(opened.log_end);
     log.start_at(bases.empty() ? opened.log_start : std::max(opened.log_start, bases.front()));
-    log.is_open = true;
     return log;
 }
 
@@ -127,7 +97,7 @@ void note_uncommitted_markers(TrackedPartition& partition,
 // A move between directories renames the old folder before its complete copy takes the name. The
 // high watermark can advance in between.
 std::string served_folder_of(const DiskImage& disk, const TrackedPartition& partition) {
-    const std::string folder = own_folder_of(disk, partition);
+    const std::string folder = partition.folder_on(disk);
     if (disk.list(folder)) return folder;
     for (const std::string& root : log_directories_on(disk)) {
         const auto entries = disk.list(root);
@@ -144,14 +114,6 @@ std::string served_folder_of(const DiskImage& disk, const TrackedPartition& part
     return folder;
 }
 
-// A truncation that empties a log reports its old start again. After a loss, that can lie above the
-// new leader's, as in Kafka (UnifiedLog.truncateTo). Retention has deleted nothing by this event.
-void move_or_repeat_log_start(TrackedPartition& partition, TrackedReplica& replica, Offset to) {
-    const bool is_repeated = to == replica.log_start && !partition.losses().empty();
-    partition.delete_below(replica, to);
-    if (is_repeated) partition.previous_log_start = partition.fate.log_start;
-}
-
 }  // namespace
 
 PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool reads_records)
@@ -162,10 +124,6 @@ PromiseModel::PromiseModel(ScenarioCluster& cluster, History& history, bool read
       image_(std::make_shared<const metadata::Image>()),
       controllers_(nodes_named(cluster.world(), first_voters(cluster.setup()))),
       ensemble_(nodes_named(cluster.world(), cluster.setup().ensemble)) {
-    for (const NodeId node : nodes_named(cluster.world(), cluster.setup().controllers)) {
-        if (!cluster.setup().is_quorum_static)
-            controllers_.name_directory({node, directory_of(node)});
-    }
     promises_.set_clock([&world = cluster.world()] { return world.now(); });
     cluster.on_new_disk([this](NodeId node, FaultOperation how) { see_new_disk(node, how); });
     add_partition({std::string(metadata_topic), PartitionIndex(0)}, Uuid());
@@ -211,20 +169,12 @@ PromiseModel::Found PromiseModel::find(NodeId machine,
 }
 
 void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
-    if (open_wounds_.contains(node) || kind.is<kinds::DiskState>() || kind.is<kinds::NodeStarted>())
-        see_wounds(node);
-    if (const auto* const e = kind.as<kinds::DamageFound>()) see_damage(node, e->path);
-    if (const auto* const e = kind.as<kinds::DamageRepaired>()) see_repair(node, e->path);
-    if (open_wounds_.contains(node)) see_voter_repair(node, kind);
-    if (kind.is<kinds::QuorumVoteAnswered>() || kind.is<kinds::QuorumRoleChanged>() ||
-        kind.is<kinds::QuorumCommitted>())
-        see_votes(node, kind);
-    if (kind.is<kinds::QuorumCommitted>() || kind.is<kinds::QuorumVotersChanged>() ||
-        kind.is<kinds::QuorumRoleChanged>())
-        return see_quorum(node, kind);
+    if (kind.is<kinds::DiskState>() || kind.is<kinds::NodeStarted>()) see_wounds(node);
+    if (kind.is<kinds::QuorumVotersChanged>()) return review_quorum(node);
+    if (const auto* const e = kind.as<kinds::BatchAppended>();
+        e != nullptr && e->topic == metadata_topic)
+        machine_of(node).quorum_end = std::max(machine_of(node).quorum_end, e->last + 1);
     if (cluster_.ensemble().has_server(node)) {
-        if (const auto* const e = kind.as<kinds::BatchAppended>())
-            ensemble_.see_append(e->last + 1);
         if (const auto* const e = kind.as<kinds::ZnodeChanged>()) see_znode(e->path);
         return;
     }
@@ -239,7 +189,13 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::DiskFailed& e) {
             if (e.is_sync()) see_failed_sync(node, e.path);
         },
-        [&](const kinds::Meddled& e) { see_meddling(e); },
+        [&](const kinds::Meddled& e) {
+            if (e.what == trace::MessagePart::record) make_wild(LossReason::meddling);
+        },
+        [&](const kinds::DamageRepaired&) {
+            for (auto& [name, partition] : partitions_)
+                review(partition);
+        },
         [&](const kinds::ClockJumped& e) { clocks_.see(node, e, cluster_.world().now()); });
     if (!is_seen) see_replica(node, kind);
 }
@@ -258,7 +214,7 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::HighWatermarkMoved& e) {
             if (!is_open(e)) return;
             replica->previous_high_watermark = std::exchange(replica->log.high_watermark, e.to);
-            replica->leads() ? commit(*partition, *replica) : partition->mend(*replica);
+            if (replica->leads()) commit(*partition, *replica);
         },
         [&](const kinds::LogSynced& e) {
             if (!is_open(e)) return;
@@ -269,14 +225,12 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             if (!is_open(e) || (replica->leads() && e.leader == replica->broker &&
                                 e.leader_epoch == replica->log.leader_epoch))
                 return;
-            replica->has_lost_all_files = false;
             replica->log.leader = e.leader;
             replica->log.leader_epoch = e.leader_epoch;
             if (replica->leads()) see_leader(*partition, *replica);
         },
         [&](const kinds::LogTruncated& e) {
             if (!is_open(e)) return;
-            replica->awaits_repair = false;
             replica->log.cut_to(e.to);
             replica->log.start = std::min(replica->log.start, e.to);
             if (e.to < replica->log_start)
@@ -287,10 +241,9 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             ++replica->generation;
         },
         [&](const kinds::LogStartMoved& e) {
-            if (is_open(e)) move_or_repeat_log_start(*partition, *replica, e.to);
-        },
-        [&](const kinds::SegmentDeleted& e) {
-            if (is_open(e)) replica->awaits_repair = false;
+            if (!is_open(e)) return;
+            replica->log.start_at(e.to);
+            partition->move_log_start(*replica, e.to);
         },
         [&](const kinds::StartedFromStore& e) {
             if (!is_open(e)) return;
@@ -303,11 +256,10 @@ void PromiseModel::see_replica(NodeId node, const trace::AnyKind& kind) {
             partition->local_start_max = std::max(partition->local_start_max, e.to);
         },
         [&](const kinds::SegmentsCompacted& e) {
-            if (!is_open(e)) return;
-            partition->compact(*replica, e.upto);
-            std::erase_if(replica->unrepaired_segments,
-                          [&](Offset base) { return e.base <= base && base < e.upto; });
+            if (is_open(e))
+                partition->fate.compacted_end = std::max(partition->fate.compacted_end, e.upto);
         });
+    if (partition != nullptr) review(*partition);
 }
 
 // A broker that lags behind the metadata can open the log of a topic that is deleted.
@@ -316,27 +268,25 @@ void PromiseModel::see_opened(NodeId node, const kinds::LogOpened& opened) {
     TrackedPartition* const partition = partition_of(opened.topic, opened.partition);
     if (partition == nullptr) return;
     DiskImage& disk = cluster_.world().disk(node);
-    const WithoutWounds sound(disk);
+    std::optional<WithoutWounds> sound(std::in_place, disk);
     const bool is_metadata = opened.topic == metadata_topic;
-    const std::string folder = own_folder_of(disk, *partition);
+    const std::string folder = partition->folder_on(disk);
     if (!is_metadata) {
         const Uuid id = topic_id_in(disk, folder).value_or(partition->topic_id);
         if (id != partition->topic_id) return;
     }
     TrackedReplica& replica = replica_of(*partition, node);
     partition->previous_log_start = partition->fate.log_start;
-    if (is_other_disk(replica.damage)) replica.unrepaired_segments.clear();
-    partition->reopen(replica, log_in_files(disk, folder, opened, replica), opened.log_start);
-    if (!is_metadata) {
-        supersede(node);
-        read_limits(*partition, replica);
-    }
-    if (!open_wounds_.empty() || partition->state.leader == no_node) update_outage(*partition);
+    partition->reopen(replica, log_in_files(disk, folder, opened), opened.log_start);
+    sound.reset();
+    if (cluster_.has_running_copy(cluster_.world().name_of(node)))
+        partition->damage(replica, LossReason::clone);
+    if (!is_metadata) read_limits(*partition, replica);
+    review(*partition);
     note_uncommitted_markers(*partition, replica, cluster_.world());
 }
 
 void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) {
-    if (batch.topic == metadata_topic) controllers_.see_append(batch.last + 1);
     const Instant now = cluster_.world().now();
     if (!find(node, batch.topic, batch.partition)) {
         // This broker has not learnt yet that the topic is deleted.
@@ -357,37 +307,15 @@ void PromiseModel::see_appended(NodeId node, const kinds::BatchAppended& batch) 
     replica.limits.see_work(now);
     if (reads_records_ && replica.leads())
         partition.records.see_append(batch.base, batch.leader_epoch, now);
-    partition.mend(replica);
+    review(partition);
     std::vector<LeaderTerm>& terms = partition.fate.terms;
     const auto later = std::ranges::upper_bound(terms, batch.leader_epoch, {}, &LeaderTerm::epoch);
     if (later != terms.begin()) (later - 1)->end = std::max((later - 1)->end, batch.last + 1);
 }
 
 void PromiseModel::see_leader(TrackedPartition& partition, TrackedReplica& replica) {
-    const std::size_t loss_count = partition.losses().size();
-    if (machine_of(replica.machine).is_superseded) partition.fate.corruption = LossReason::clone;
     partition.take_over(replica, cluster_.world().now());
-    // The model cannot read lost records that return from the store.
-    if (loss_count > 0 &&
-        replica.log.start > std::max(partition.committed.end(), replica.log_start))
-        partition.fate.corruption = partition.losses().back().reason;
-    // Lost records return with a replica that has saved a high watermark above them. No event
-    // reports that value.
-    if (loss_count > 0 && replica.log.high_watermark == Offset(0)) {
-        DiskImage& disk = cluster_.world().disk(replica.machine);
-        const WithoutWounds sound(disk);
-        const Offset saved = saved_offset(disk, "replication", partition.name, partition.topic_id);
-        replica.log.high_watermark = std::min({saved, replica.opened_end, replica.log.end});
-    }
     commit(partition, replica);
-    if (partition.name.topic != remote_log_metadata_topic ||
-        partition.losses().size() == loss_count)
-        return;
-    // The objects in the store can be found only through this topic.
-    const Loss& loss = partition.losses().back();
-    for (auto& [name, other] : partitions_) {
-        if (other.loosest.is_tiered && loss.from < loss.to) other.fate.corruption = loss.reason;
-    }
 }
 
 // The event can be about the previous topic with this name, whose folder another reactor deletes.
@@ -396,12 +324,11 @@ void PromiseModel::see_deleted(NodeId node, const kinds::PartitionDeleted& delet
     if (partition == nullptr || !partition->replicas.contains(node)) return;
     DiskImage& disk = cluster_.world().disk(node);
     const WithoutWounds sound(disk);
-    if (topic_id_in(disk, own_folder_of(disk, *partition)) == partition->topic_id) return;
+    if (topic_id_in(disk, partition->folder_on(disk)) == partition->topic_id) return;
     TrackedReplica& replica = partition->replicas.at(node);
     TrackedReplica empty;
     empty.generation = replica.generation + 1;
     empty.shortage = replica.shortage;
-    empty.last_alone = replica.last_alone;
     replica = std::move(empty);
     replica_of(*partition, node);
 }

@@ -1,20 +1,16 @@
 #pragma once
 
-// PromiseModel: decides what Kafka promises in a run, from the settings and the faults so far, and
-// writes it into the Promises of the History. It reports nothing, and sees each event before the
-// checkers do. docs/explanation/promises.md explains the rules.
+// PromiseModel: follows the committed log and the replicas of each partition, and decides whether
+// the run is still strict. It writes that into the Promises of the History. It reports nothing, and
+// sees each event before the checkers do. docs/explanation/promises.md explains the rules.
 //
-// A fault alone excuses nothing. It must have taken records from a replica, and that replica must
-// then lead in a way that Kafka allows. So a loss beside a fault is still found.
+// By the same rules, its gate refuses a random fault that would make the run wild.
 
 #include "core/trace/kinds/partition.hpp"
-#include "core/trace/kinds/security.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/checkers/promises/clock_errors.hpp"
 #include "sim/checkers/promises/guardians.hpp"
-#include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
-#include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
 
 #include <cstdint>
@@ -64,35 +60,25 @@ public:
         return producer_expiration_ms_ - clock_error_ms();
     }
 
-    // True if both a file of the machine and its checked copy are damaged, so that it may not
-    // start.
-    bool is_rotten(NodeId machine) const;
+    // --- the gate
 
-    // True if nothing can give the machine back what this file has lost.
-    bool is_last_copy(NodeId machine, const std::string& path) const;
+    // True if the run would stay strict after this fault, as far as the present state shows. `path`
+    // is the file that it damages. Unless `guards_all`, only partitions with several replicas
+    // count.
+    bool admits(const FaultKind& kind, NodeId node, const std::string& path, bool guards_all) const;
 
-    // Receives a violation for which its checker has no excuse. If it shows that a forgetful voter
-    // has broken Raft, the metadata counts as lost from now on.
-    void see_violation(const Property& property);
-
-    // Says why Kafka allows such a violation at the present event; empty if it does not.
-    std::optional<LossReason> excuse(const Property& property) const;
-
-    // The time at which the metadata was lost, and with it nearly all promises.
-    std::optional<Instant> end_of_promises() const { return end_of_promises_; }
-
-    // True if such a fault on this broker could take a partition with several replicas beyond what
-    // replication survives: that one guardian loses data while the others run on (KIP-966).
-    bool is_endangered_by(NodeId broker, FaultHarm harm) const;
+    // True if the other servers can do all the work: they have a majority of the voters, and
+    // min.insync.replicas of each partition.
+    bool can_do_without(const std::set<NodeId>& servers) const;
 
 private:
     struct Machine {
         NodeId broker = no_node;       // its node.id
         metadata::StaticConfigs file;  // what the present process has read
         metadata::ImagePtr image;
-        bool is_unclean = false;  // it has crashed since its last registration
-        bool is_wiped = false;    // the controller still knows the directories of its former disk
-        bool is_superseded = false;  // a later process on another machine has its node.id
+        bool is_wiped = false;  // the controller still knows the directories of its former disk
+        Offset quorum_end{0};   // the highest that its log of the quorum has had
+        std::set<FaultId> wounds;
     };
 
     Machine& machine_of(NodeId node);
@@ -123,31 +109,24 @@ private:
     void change_partition(TrackedPartition& partition, const PartitionChange& change);
     bool allows_unclean_election(const TrackedPartition& partition,
                                  const PartitionChange& change) const;
-    void update_outage(TrackedPartition& partition) const;
-
-    // These are in model_damage.cpp.
-    void see_wounds(NodeId node);
-    void see_wound(NodeId node, const Wound& wound);
-    void see_damage(NodeId node, const std::string& path);
-    void see_repair(NodeId node, const std::string& path);
-    void see_voter_repair(NodeId node, const trace::AnyKind& kind);
 
     // These are in model_faults.cpp.
     void see_start(NodeId node);
     void see_end(NodeId node, const trace::kinds::NodeCrashed* crash);
-    void see_meddling(const trace::kinds::Meddled& change);
-    void see_votes(NodeId node, const trace::AnyKind& kind);
-    Majorities& majorities_of(NodeId node);
-    void lose_metadata();
     void see_failed_sync(NodeId node, const std::string& path);
+    void see_wounds(NodeId node);
     void see_new_disk(NodeId node, FaultOperation operation);
     void see_clone(NodeId copy);
-    void supersede(NodeId node);
     void damage_all(NodeId machine, LossReason reason);
-    void see_quorum(NodeId node, const trace::AnyKind& kind);
-    void check_majorities();
-    Uuid directory_of(NodeId node) const;
-    VoterMemory& quorum_of(NodeId node);
+
+    // These are in model_gate.cpp.
+    void make_wild(LossReason reason);
+    void review(TrackedPartition& partition);
+    void mend(const TrackedPartition& partition, TrackedReplica& replica);
+    void harm_voter(NodeId node, LossReason reason);
+    void review_quorum(NodeId node);
+    const std::vector<NodeId>* voters_with(NodeId node) const;
+    bool is_quorum_exposed(const std::vector<NodeId>& voters, NodeId victim) const;
 
     ScenarioCluster& cluster_;
     History& history_;
@@ -156,13 +135,10 @@ private:
     metadata::ImagePtr image_;
     std::map<TopicPartition, TrackedPartition> partitions_;
     std::map<NodeId, Machine> machines_;
-    VoterMemory controllers_;
-    VoterMemory ensemble_;
-    Majorities controller_majorities_{controllers_};
-    Majorities ensemble_majorities_{ensemble_};
-    std::optional<Instant> end_of_promises_;
+    std::vector<NodeId> controllers_;  // the voters, as the latest leader knows them
+    std::vector<NodeId> ensemble_;
+    std::map<NodeId, LossReason> harmed_voters_;
     ClockErrors clocks_;
-    std::map<NodeId, std::set<FaultId>> open_wounds_;  // for each machine that has had one
     std::int64_t partition_count_ = 0;                 // including the deleted ones
     std::int64_t producer_expiration_ms_ = INT64_MAX;  // the lowest of all brokers and all times
 };

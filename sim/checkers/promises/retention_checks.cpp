@@ -1,7 +1,6 @@
 #include "sim/checkers/promises/retention_checks.hpp"
 
 #include "core/metadata/configs/configs.hpp"
-#include "core/replication/tiered/metadata_records.hpp"
 #include "core/trace/kinds/tiered.hpp"
 #include "sim/checkers/tiers.hpp"
 
@@ -23,18 +22,6 @@ bool may_be_compacted_away(const PartitionFate& fate, const CommittedBatch& batc
         return record.timestamp_ms == batch.facts.max_timestamp.milliseconds() &&
                fate.may_be_compacted(record.offset);
     });
-}
-
-// True if the partition of __remote_log_metadata that describes the segments of `partition` may
-// stay unavailable after all faults are healed.
-bool has_store_metadata_outage(const PromiseModel& model, const TrackedPartition& partition) {
-    const metadata::Topic* const topic = model.image()->find_topic(remote_log_metadata_topic);
-    if (topic == nullptr) return false;
-    const PartitionIndex index =
-        replication::metadata_partition_of({partition.topic_id, partition.name.partition},
-                                           topic->partitions.size());
-    const auto found = model.partitions().find({topic->name, index});
-    return found != model.partitions().end() && found->second.fate.outage.has_value();
 }
 
 }  // namespace
@@ -65,7 +52,6 @@ void RetentionChecks::report_deletion(PromiseModel::Found found,
     const auto [partition, replica] = found;
     std::optional<Evidence> evidence;
     if (text) {
-        if (excuse.empty()) excuse = excuse_for(partition->why_astray(*replica));
         evidence = {.text = fmt::format("{} on {}: {}",
                                         partition->text,
                                         world_.name_of(replica->machine),
@@ -82,8 +68,7 @@ void RetentionChecks::see_log_start(PromiseModel::Found found) {
     if (!found || found.partition->name.topic == metadata_topic) return;
     const auto [partition, replica] = found;
     const Offset start = partition->fate.log_start;
-    if (start <= partition->previous_log_start || partition->pending_loss(*replica) != nullptr)
-        return;
+    if (start <= partition->previous_log_start) return;
     if (start > partition->committed.end()) {
         return report_deletion(found,
                                fmt::format("the log starts at {}, but is only committed up to {}",
@@ -186,7 +171,7 @@ bool RetentionChecks::is_settled(const SizeClaim& claim, bool is_final) {
 void RetentionChecks::check_store(const TrackedPartition& partition, Offset start) {
     const auto leader = partition.replicas.find(partition.leader);
     if (!partition.loosest.is_tiered || leader == partition.replicas.end() ||
-        !leader->second.log.is_open)
+        !leader->second.log.is_open || leader->second.is_damaged())
         return;
     const Offset end = std::max(leader->second.local_start,
                                 first_local_offset(world_.disk(partition.leader), partition.text));
@@ -195,19 +180,13 @@ void RetentionChecks::check_store(const TrackedPartition& partition, Offset star
     if (batches.empty() || batches.front().facts.last_offset >= end) return;
     const auto missing = missing_in_store(world_, partition.text, batches, end);
     if (!missing) return report_.compared(property::tiers_complete);
-    // An object of the lost records can hide the one that replaces it.
-    const Loss* const loss = partition.loss_up_to(*missing + 1);
-    const auto reason = loss != nullptr && !is_intended(loss->reason)
-                            ? loss->reason
-                            : partition.why_astray(leader->second);
     report_(
         property::tiers_complete,
         Evidence{.text = fmt::format("{} on {}: offset {} is neither on the disk nor in the store",
                                      partition.text,
                                      world_.name_of(partition.leader),
                                      *missing),
-                 .affected = {.partition = partition.text},
-                 .excuse = excuse_for(reason)});
+                 .affected = {.partition = partition.text}});
 }
 
 void RetentionChecks::conclude() {
@@ -218,11 +197,8 @@ void RetentionChecks::conclude() {
         const auto leader = partition.replicas.find(partition.leader);
         if (leader == partition.replicas.end()) continue;
         // A replica that does not lead serves nobody, and keeps the start of its last checkpoint.
-        // A leader keeps it too while it cannot learn which segments the store has, because
-        // retention then pauses (docs/reference/limitations.md, "Tiered storage").
         const TrackedReplica& last = leader->second;
-        const bool must_catch_up = last.leads() && !has_store_metadata_outage(model_, partition);
-        const Offset deleted_end = must_catch_up ? Offset(0) : partition.fate.log_start;
+        const Offset deleted_end = last.leads() ? Offset(0) : partition.fate.log_start;
         check_store(partition, std::max(last.log_start, deleted_end));
     }
 }

@@ -1,7 +1,7 @@
 #pragma once
 
 // TrackedPartition: one partition of one topic id as PromiseModel follows it, with its committed
-// log and its replicas. Its functions hold the rules for the loss of committed records.
+// log and its replicas.
 
 #include "core/metadata/image/image.hpp"
 #include "sim/checkers/promises/topic_limits.hpp"
@@ -29,23 +29,16 @@ constexpr bool is_other_disk(std::optional<LossReason> damage) {
     return !spares_synced_data(damage) && damage != LossReason::bit_rot;
 }
 
-// Why a replica may lack committed records.
+// A fault has taken records from a replica, or may have, and the replica is not whole again yet.
 struct Shortage {
     LossReason reason = LossReason::power_loss;
 
-    // It ends when the replica has all committed records, and either follows a leader of a later
-    // epoch than this, or has regained this log end.
+    // Its leader may count on what it has confirmed, until the epoch has passed this one, or the
+    // log has this end again.
     LeaderEpoch epoch = no_leader_epoch;
     Offset former_end{INT64_MAX};
 
-    // Damage alone is the reason, so the replica knows that it had synced the records below this.
-    std::optional<Offset> claimed_end = {};
-};
-
-// Offsets whose batches a fault has damaged.
-struct WoundedRange {
-    Offset from{0};
-    Offset to{INT64_MAX};  // exclusive
+    bool is_damage = false;  // its files need not be a log at all
 };
 
 // What a replica owed when its log was last opened.
@@ -72,23 +65,14 @@ struct TrackedReplica {
     std::int64_t flush_messages = 1;  // the highest since the log was opened
 
     std::optional<LossReason> damage;  // what has happened to its files since the log was opened
-    Offset guarded_end{0};             // the committed end, if it was a guardian at that time
     Recovery recovery;
     std::optional<Shortage> shortage;
-    LeaderEpoch last_alone = no_leader_epoch;  // the last epoch in which it was the only guardian
-    bool is_unassigned = false;                // so its broker deletes it
-    std::map<FaultId, WoundedRange> wounds;    // in its segments, until they are repaired
-    bool has_lost_claims = false;  // since the log was opened, a fault may have weakened its seal
-    // Its process has reported a damaged segment, and has neither repaired nor removed one since. A
-    // repair in part replaces the file, so `wounds` can be empty.
-    bool awaits_repair = false;
-    // The bases of the segments that this or an earlier process has reported as damaged, and none
-    // as repaired.
-    std::set<Offset> unrepaired_segments;
-    bool has_lost_all_files = false;  // it has taken no role since its folder had nothing intact
+    bool is_unassigned = false;  // so its broker deletes it
     Offset former_start{0};  // before a truncation lowered the log start; 0 from the next append on
 
     bool leads() const { return log.is_open && log.leader == broker; }
+
+    bool is_damaged() const { return shortage && shortage->is_damage; }
 };
 
 struct TrackedPartition {
@@ -100,10 +84,10 @@ struct TrackedPartition {
     std::int64_t serial = 0;  // differs from that of every other partition of the run
     PartitionFate& fate;
     bool is_zookeeper_mode = false;
-    bool compares_logs = false;  // the controller has unclean recovery for it
-    Instant leaderless_since;
-    bool may_have_stopped_waiting = false;  // for a replica, before the last election
-    bool was_elected_uncleanly = false;     // an operator may have asked for that
+    bool compares_logs = false;  // after unclean stops, the controller elects the best log
+
+    // In a wild run: why the next leader may lack committed records.
+    std::optional<LossReason> exposure;
 
     metadata::PartitionState state;  // in the latest metadata
     std::vector<NodeId> guardians;
@@ -117,41 +101,28 @@ struct TrackedPartition {
     Offset local_start_max{0};
     Offset untiered_end{0};  // the committed end when tiered storage was turned off
     TopicLimits loosest;     // over all replicas and all times
-    std::optional<LossReason> compaction_loss;  // records were lost that had replaced others
 
     // The losses under this topic id.
     std::span<const Loss> losses() const { return std::span(fate.losses).subspan(first_loss_); }
 
-    // Says why Kafka may let this replica lead although it lacks committed records.
-    std::optional<LossReason> why_incomplete(const TrackedReplica& replica) const;
+    std::string folder_on(const DiskImage& disk) const { return folder_of(disk, text, topic_id); }
 
-    // Says why the log of this replica may contradict the committed log.
-    std::optional<LossReason> why_astray(const TrackedReplica& replica) const;
+    // True if the log has all committed records that compaction has not touched.
+    bool is_complete(const ReplicaLog& log) const;
 
-    // True if the replica is damaged, and no replica that could lead has all that it lacks.
-    bool is_beyond_repair(const TrackedReplica& replica) const;
-
-    // The loss of which the replica has not learnt yet, or whose records it still has; or nullptr.
-    const Loss* pending_loss(const TrackedReplica& replica) const;
-
-    // The last loss that has taken offset `end` - 1, or nullptr.
-    const Loss* loss_up_to(Offset end) const;
+    // Kafka keeps the committed records if only one replica is short, and the controller can elect
+    // another one that has them. Says why that is not so if these `victims` are short, too.
+    std::optional<LossReason> why_exposed(std::map<NodeId, LossReason> victims = {}) const;
 
     // --- for PromiseModel
 
     // Something has happened to the files of the replica.
     void damage(TrackedReplica& replica, LossReason reason) const;
 
-    // The replica may no longer know how much it has synced.
-    static void lose_claims(TrackedReplica& replica);
-
     // The replica has opened `recovered`.
     void reopen(TrackedReplica& replica, ReplicaLog recovered, Offset log_start);
 
-    // Ends the shortage of a follower that has caught up.
-    void mend(TrackedReplica& replica) const;
-
-    // The replica has begun to lead. If it may lack committed records, they are given up.
+    // The replica has begun to lead. If the partition is exposed, what it lacks is given up.
     void take_over(TrackedReplica& replica, Instant now);
 
     // Returns false for a deposed leader, whose commits then enlarge a loss.
@@ -159,22 +130,10 @@ struct TrackedPartition {
 
     void move_log_start(TrackedReplica& replica, Offset start);
 
-    // The running replica has deleted its records below `start`.
-    void delete_below(TrackedReplica& replica, Offset start);
-
-    // The replica has compacted its records below `end`.
-    void compact(const TrackedReplica& replica, Offset end);
-
 private:
-    bool has_more(const TrackedReplica& one, const TrackedReplica& other) const;
-    std::optional<LossReason> why_nobody_has_more(const TrackedReplica& replica) const;
-    bool is_candidate(const TrackedReplica& replica) const;
-    bool must_wait_for_repair(const TrackedReplica& replica) const;
-    bool is_flush_promise_kept(const TrackedReplica& replica, Offset log_end) const;
-    void give_up(TrackedReplica& replica, LossReason reason, Instant now);
+    void give_up(const TrackedReplica& replica, LossReason reason, Instant now);
 
     std::size_t first_loss_ = 0;
-    Offset compacted_by_end_{0};  // no record from here on has replaced another one in a compaction
 };
 
 }  // namespace glasslog::sim

@@ -199,16 +199,6 @@ Offset saved_offset(const DiskImage& disk,
     return sim::saved_offset(disk, kind, {name.topic, name.index}, replica.id().topic);
 }
 
-std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder) {
-    std::vector<FileSegment> segments;
-    for (const Offset base : bases_in(disk, folder, storage::SegmentFile::log)) {
-        segments.push_back({folder, base, ""});
-        read_batches(disk, segments.back());
-        if (!segments.back().fault.empty()) return {};
-    }
-    return segments;
-}
-
 bool has_damaged_records(const DiskImage& disk, const std::string& partition) {
     return has_open_wound(disk, [&](const std::string& path) {
         const auto name = partition_in_path(path);

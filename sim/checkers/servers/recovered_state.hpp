@@ -24,9 +24,6 @@ struct PartitionPast {
     std::set<ProducerId> expired_producers;
 };
 
-// Returns nothing if a file is damaged, which the property log-intact reports.
-std::vector<FileSegment> intact_segments(const DiskImage& disk, const std::string& folder);
-
 // True while a fault has left its damage in a file with records of this partition.
 bool has_damaged_records(const DiskImage& disk, const std::string& partition);
 

@@ -74,7 +74,7 @@ void ServerView::report(const Property& property,
         evidence.text = fmt::format("{} on {}", mirror->name(), evidence.text);
         if (&property == &property::recovery_matches_files &&
             awaits_repair(world.disk(node), *mirror))
-            evidence.excuse = excuse_for(LossReason::bit_rot);
+            return;
     }
     reporter(property, std::optional(std::move(evidence)));
 }

@@ -162,8 +162,7 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     return {};
 }
 
-Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
-    const Duration time = TRY(line.take_duration());
+Read<FaultStep> take_single_fault(TokenReader& line, const Scenario& scenario) {
     const TextPlace place = line.place();
     if (std::ranges::count(chaos_words(), line.peek().text) == 0)
         return Unexpected{line.error(phrase("a kind of random fault"), chaos_words())};
@@ -179,7 +178,7 @@ Read<TimedFault> take_timed_fault(TokenReader& line, const Scenario& scenario) {
     }
     if (const auto conflict = setup_conflict(scenario, Step(step)))
         return Unexpected{line.error_at(place, *conflict, {}, {})};
-    if (step.lasting && step.label.empty()) return TimedFault{time, std::move(step)};
+    if (step.lasting && step.label.empty()) return step;
     return Unexpected{line.error_at(place,
                                     phrase("a random fault that does not end by itself"),
                                     phrase("for TIME, and no name"),
@@ -229,11 +228,15 @@ std::string print_kinds_of_event(const Chaos& chaos) {
 
 Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     const TextPlace place = line.place();
-    const std::string form = TRY(line.take_one_of({"from", "on", "at"}));
+    const std::string form = TRY(line.take_one_of({"from", "on", "at", "frozen", "strict"}));
     if (form == "at") {
-        scenario.timed_faults.push_back(TRY(take_timed_fault(line, scenario)));
-        return line.take_end();
+        const Duration time = TRY(line.take_duration());
+        FaultStep step = TRY(take_single_fault(line, scenario));
+        scenario.timed_faults.push_back({time, std::move(step)});
     }
+    if (form == "frozen") scenario.frozen_faults.push_back(TRY(take_single_fault(line, scenario)));
+    if (form == "strict") scenario.has_gate = true;
+    if (form != "from" && form != "on") return line.take_end();
     Chaos chaos;
     TRY(form == "on" ? take_on_event(line, chaos) : take_random_times(line, chaos));
     for (const ChaosKind& kind : chaos.kinds)

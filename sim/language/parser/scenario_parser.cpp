@@ -204,6 +204,10 @@ private:
 
     Read<void> read_property(TokenReader& line) {
         const std::string word = TRY(line.take_one_of(property_words()));
+        if (word == "always" && line.skip("strict")) {
+            scenario_.is_always_strict = true;
+            return line.take_end();
+        }
         return take_property(line, word, vocabulary(), scenario_);
     }
 

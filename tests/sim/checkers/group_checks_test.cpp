@@ -429,32 +429,6 @@ TEST_F(GroupChecksTest, AWriterMayCommitTheLogEndOnlyIfItsOffsetWasDeleted) {
     EXPECT_THAT(broken_, testing::Contains("at-least-once"));
 }
 
-TEST_F(GroupChecksTest, ALossExcusesAnEarlierSkipOnlyIfItMayHaveTakenTheMarker) {
-    declare({.group = "g", .is_read_committed = true});
-    fate().losses.push_back({LossReason::unclean_election, Offset(10), Offset(15), now_});
-    fate().offsets[5].may_have_lost_marker = true;
-    process(a_, {6});
-    checks_.check_convergence();
-    EXPECT_THAT(broken_, testing::Not(testing::Contains("at-least-once")));
-
-    process(a_, {8});
-    checks_.check_convergence();
-
-    EXPECT_THAT(broken_, testing::Contains("at-least-once"));
-}
-
-TEST_F(GroupChecksTest, OnlyALossOfTheCoordinatorsLogExcusesALostCommit) {
-    history_.promises()
-        .edit({"__consumer_offsets", zero_})
-        .losses.push_back({LossReason::power_loss, Offset(0), Offset(3), now_});
-    load_at(new_, LeaderEpoch(1));
-
-    checks_.check_convergence();
-
-    EXPECT_THAT(broken_, IsEmpty());
-    EXPECT_THAT(excused_, ElementsAre("offsets-survive-failover"));
-}
-
 TEST_F(GroupChecksTest, TheRetentionOfAnOffsetBeginsWhenTheLastMemberLeaves) {
     now_ = now_ + Duration::seconds(100);
     stop_members();
@@ -549,21 +523,6 @@ TEST_F(GroupChecksTest, AResetOfTheOffsetsDoesNotExcuseTheirDeletion) {
     commit(old_, "", no_offset);
 
     EXPECT_THAT(broken_, IsEmpty());
-}
-
-TEST_F(GroupChecksTest, AMemberMayWaitAtTheEndOfTheLogOnlyIfItsOffsetWasLost) {
-    declare({.group = "g", .from = OffsetReset::latest});
-    see(old_, kinds::BatchAppended{.topic = "t", .partition = zero_, .last = Offset(9)});
-    see(old_, kinds::LeaderChanged{"t", zero_, old_, LeaderEpoch(0)});
-    load_at(new_, LeaderEpoch(1));
-    see(a_, kinds::PartitionsChanged{"g", "a", "assigned", "t-0"});
-    EXPECT_FALSE(checks_.have_converged());
-
-    history_.promises()
-        .edit({"__consumer_offsets", zero_})
-        .losses.push_back({LossReason::power_loss, Offset(0), Offset(3), now_});
-
-    EXPECT_TRUE(checks_.have_converged());
 }
 
 TEST_F(GroupChecksTest, ALateCommitMayLeaveALagButNotAnUnreadRecord) {

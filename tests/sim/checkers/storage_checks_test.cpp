@@ -125,14 +125,14 @@ TEST(StorageChecksTest, FindsAnIndexOrACheckpointWithAChangedBit) {
                 testing::HasSubstr("checkpoints-complete violated"));
 }
 
-TEST(DamageChecksTest, FindsDamageThatIsNeitherReportedNorRepaired) {
-    const std::string text =
+TEST(DamageChecksTest, WhatTheScrubberReportsMustBeRepaired) {
+    expect_violation_until(
         "cluster brokers 2 controllers 1 glasslog.scrub.interval.ms=200\n"
-        "topic t replicas 2 segment.ms=100\nload p produce t rate 20/s count 10\n"
-        "at 1s bit-rot follower(t-0) sealed-segment\nend at 2s\nmistake trusts-disk\n";
-
-    expect_violation_until(text + "always damage-reported", {"mistake", "#"});
-    expect_violation_until(text + "always damage-repaired", {"mistake", "#"});
+        "topic t replicas 1 segment.ms=100\nload p produce t rate 20/s count 10\n"
+        "at 1s let L = leader(t-0)\n crash {L} for 100ms\n"
+        " zero-range {L} sealed-segment byte 70 length 20\nend at 3s\n"
+        "always damage-repaired",
+        {"replicas 1", "replicas 2"});
 }
 
 // Each case lies next to an exemption: an unfinished flush, a topic id that no start has read, and
@@ -161,8 +161,9 @@ TEST(DamageChecksTest, FindsALoneReplicaThatCutsItsLogAndLeads) {
         "mistake trusts-disk\n";
 
     expect_violation_until(text + "always last-copy-kept", {"mistake", "#"});
-    EXPECT_THAT(report_text(run_scenario(parse_scenario(text, "lone").value(), 1)),
-                testing::HasSubstr("damaged-replica-waits violated"));
+    EXPECT_THAT(
+        report_text(run_scenario(parse_scenario(text + "always strict", "lone").value(), 1)),
+        testing::HasSubstr("damaged-replica-waits violated"));
 }
 
 // Retention ignores only jumps of more than a minute.

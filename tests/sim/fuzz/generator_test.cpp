@@ -76,7 +76,7 @@ TEST(GeneratorTest, AScenarioKeepsTheRelationsOfSettingsAndSwitchesNothingOff) {
 TEST(GeneratorTest, AnEnsembleAcceptsItsSettingsInRareCombinations) {
     for (std::uint64_t seed = 1; seed <= 5'000; ++seed) {
         Dice dice(seed, "test");
-        const Plan plan = draw_plan(Feature::zookeeper_clients, dice);
+        const Plan plan = draw_plan({Feature::zookeeper_clients}, dice);
         Scenario scenario;
         draw_cluster(plan, dice, scenario);
         if (plan.has_brokers) continue;
@@ -326,7 +326,7 @@ TEST(FeatureTest, AFocusSoonLeadsToARunThatUsesItsFeature) {
         bool is_used = false;
         for (std::uint64_t seed = 1; seed <= 10 && !is_used; ++seed)
             is_used =
-                used_in(generated({.seed = seed, .focus = kind.feature})).contains(kind.feature);
+                used_in(generated({.seed = seed, .foci = {kind.feature}})).contains(kind.feature);
 
         EXPECT_TRUE(is_used) << kind.name;
     }

@@ -110,6 +110,16 @@ std::string work_of(const SweptCase& one) {
     return text;
 }
 
+// After a clean stop, no damage can pass for the result of a crash. Without the files that are only
+// evidence, a server just checks more.
+std::string known_answers(const SweptCase& one) {
+    if (one.stop.name != "clean" || one.file.use == FileUse::evidence) return "";
+    const bool has_last_copy = one.role.victim == "b1" && one.file.use == FileUse::records &&
+                               one.file.place == FilePlace::partition;
+    return std::string("always damage-reported\n") +
+           (has_last_copy ? "always last-copy-kept\n" : "");
+}
+
 std::string scenario_of(const SweptCase& one, std::uint64_t seed) {
     const auto for_peers = [&](std::string_view step) {
         return one.role.peers.empty() ? "" : fmt::format(" {} {} for 2s\n", step, one.role.peers);
@@ -128,7 +138,7 @@ std::string scenario_of(const SweptCase& one, std::uint64_t seed) {
     if (!one.stop.is_damaged_before) text += damage;
     text += " restart {V}\n";
     if (!one.role.absentee.empty()) text += fmt::format(" restart {}\n", one.role.absentee);
-    return text + "end at 6s\n";
+    return text + known_answers(one) + "end at 6s\n";
 }
 
 bool has_file(const SweptRole& role, const FileKind& file) {

@@ -228,9 +228,10 @@ TEST(ReplicaRunTest, AThrottleExcusesNoFollowerWhileItsRateIsNotExceeded) {
 }
 
 TEST(ReplicaRunTest, DemandsNothingWithoutALinkedMajorityOfVoters) {
-    EXPECT_TRUE(holds(impatient + "when acked(p1) >= 1 cut c1 | c2\n"
-                                  "     crash c3\n"
-                                  "     crash leader(orders-0)\n"));
+    const RunReport report =
+        run(impatient + "when acked(p1) >= 1 cut c1 | c2\n crash c3\n crash leader(orders-0)\n");
+
+    EXPECT_THAT(report.verdict, HasSubstr("quorum-available was never exercised"));
 }
 
 TEST(ReplicaRunTest, AControllerWithTooOldAReleaseStops) {

@@ -114,8 +114,9 @@ TEST(ChaosTest, OnlyAScenarioThatDemandsSomethingIsSparedWhatReplicationCannotSu
     const std::string text =
         three_brokers + "chaos at 4s power-loss b1 for 1s\nchaos at 4.1s power-loss b2 for 1s\n";
 
-    EXPECT_THAT(random_faults(parsed(text)), SizeIs(2));
-    EXPECT_THAT(random_faults(parsed(text + "always replicas-equal\n")), SizeIs(1));
+    EXPECT_EQ(random_faults(parsed(text)).at(1).step.kind, &kind_of(PowerLoss{}));
+    for (const char* const demand : {"always replicas-equal\n", "chaos strict\n"})
+        EXPECT_EQ(random_faults(parsed(text + demand)).at(1).step.kind, &kind_of(Crash{}));
 }
 
 // The leader is alone in the ISR when it crashes, and a follower takes over.

@@ -52,7 +52,9 @@ FULL = [
     (f"{REGRESSIONS}/short/storage-swarm", "sync-answers-unwritten", "high-watermark-sound last-stable-offset-exact"),
     (f"{SEARCHES}/cut-off-leader", "cut-off-leader-stays", "partitions-available"),
     (f"{SEARCHES}/failed-sync", "fsync-gate", "no-false-damage"),
-    (f"{SEARCHES}/scrubbed-damage", "trusts-disk", "damage-reported damage-repaired"),
+    (f"{SEARCHES}/cut-voter", "disruptive-rejoin", "leader-stays"),
+    (f"{REGRESSIONS}/frozen/cut-off-controller-and-paused-broker", "leader-without-checkquorum", "loads-served"),
+    (f"{SEARCHES}/damaged-topic-id", "trusts-disk", "damage-reported"),
     (f"{SEARCHES}/lone-damage", "trusts-disk", "damaged-replica-waits last-copy-kept"),
     (f"{REGRESSIONS}/tiered/tiered-swarm", "tier-forgets-start", "tiers-complete retention-legal"),
     (f"{REGRESSIONS}/groups-swarm", "zombie-commit", "committed-no-regress"),
@@ -84,6 +86,7 @@ UNPROMISED = [
     (f"{REGRESSIONS}/groups-swarm", "always no", "poll-skip nonmonotonic-poll"),
     (f"{REGRESSIONS}/transactions-swarm", "always no", "int-send-skip"),
     (f"{SEARCHES}/interleaved-transactions", "always no", "G0 G0-process G0-realtime"),
+    (f"{SEARCHES}/scrubbed-damage", "always", "damage-repaired"),
 ]
 
 # tests/planted/planted.py searches for mutants. Each one of `servers` and `detectors` names the

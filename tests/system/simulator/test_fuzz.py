@@ -1,5 +1,6 @@
 """`glasslog sim fuzz`, as docs/how-to/search-for-failures.md describes it."""
 import json
+import subprocess
 
 import pytest
 
@@ -60,6 +61,38 @@ def test_the_report_shrinks_what_the_parts_have_found(terminal, tmp_path):
     failure = summary(terminal, "sim report r --shrink-seconds 5", code=1)["failures"][0]
 
     assert failure["name"] in terminal("sim run", failure["file"], code=1)
+
+
+@pytest.mark.quick
+def test_a_failure_of_a_direct_simulation_has_a_command_that_repeats_it(terminal):
+    command = "sim fuzz --mistake vote-not-persisted --focus voters --first-failure --jobs 1 --shrink-seconds 0"
+
+    failure = summary(terminal, command, code=1)["failures"][0]
+
+    assert failure["name"] in terminal(f"sim {failure['direct']}", code=1)
+
+
+@pytest.mark.quick
+def test_the_changed_files_choose_the_subjects(terminal, tmp_path):
+    def git(*words):
+        subprocess.run(["git", "-c", "user.name=n", "-c", "user.email=n@example.org", *words], cwd=tmp_path, check=True)
+
+    def printed(options):
+        return [terminal.stdout(f"sim fuzz {options} --print {seed}") for seed in (1, 2, 4)]
+
+    tiered, base = tmp_path / "core/replication/tiered/copy.cpp", tmp_path / "core/base/time.hpp"
+    for file in tiered, base:
+        file.parent.mkdir(parents=True)
+        file.write_text("old")
+    git("init", "-q")
+    git("add", "core")
+    git("commit", "-qm", "old")
+
+    tiered.write_text("new")
+    assert printed("--changed HEAD") == printed("--focus replication,tiers,reassignment") != printed("")
+    base.write_text("new")
+    assert printed("--changed HEAD") == printed("")
+    assert "no-such-commit" in terminal("sim fuzz --changed no-such-commit", code=2)
 
 
 @pytest.mark.quick

@@ -37,18 +37,6 @@ const std::string quick_store =
     " remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=100 "
     "log.retention.check.interval.ms=100\n";
 
-// The partition gone-0 stays without a leader, because both of its logs are damaged.
-const std::string one_outage = "cluster brokers 3 controllers 1" + quick_sessions + quick_store +
-                               "topic gone replicas 2\ntopic t replicas 3\n"
-                               "load p0 produce gone rate 20/s count 10\nload c0 consume gone\n"
-                               "load m0 consume gone group g\nload p produce t count 3\n"
-                               "load w consume t share q poison 1 work 500ms\n"
-                               "at 1s let L = leader(gone-0)\n let F = follower(gone-0)\n"
-                               " stop {F} for 1s\n stop {L} for 1s\n"
-                               "at 1500ms shorten-file {L} segment(gone-0) to 100\n"
-                               " shorten-file {F} segment(gone-0) to 100\n"
-                               "expect leader(gone-0) < 0\nend at 5s\n";
-
 // The leader of t-0 is its only replica in sync, and then ends, while a follower returns.
 const std::string lagging_follower =
     "at 4s let L = leader(t-0)\n crash followers(t-0) for 2s\n"
@@ -94,46 +82,12 @@ const Excuse excuse_cases[]{
      "at 8s crash ensemble-leader for 1s\nend at 10s\n",
      "mistake zk-timeouts-not-renewed\n",
      "sessions-kept violated"},
-    {"AnOutageOfAnotherTopic",
-     one_outage,
-     "mistake share-no-delivery-limit\n",
-     "queue-drains violated"},
-    {"AnOutageDuringTheAudit",
-     one_outage + "load d produce t rate 20/s count 10 idempotent\n"
-                  "branch at 300ms cut leader(t-0) -> d for 200ms\n"
-                  "branch at 450ms reset leader(t-0) | d\n",
-     "mistake retry-stored-twice\n",
-     "acked-records-kept violated"},
     {"LostMetadata",
      "cluster brokers 1 controllers 1\ntopic t\n"
      "load p produce t rate 0/s transaction 1 hold 500ms\nload c consume t read-committed\n"
      "at 1s wipe c1 for 100ms\nat 1200ms send p\nalways fetch-matches-log\nend at 2s\n",
      "mistake read-past-lso\n",
      "fetch-matches-log violated"},
-    {"AnOutageOutsideOfATransaction",
-     "cluster brokers 3 controllers 1 release 3.9" + quick_sessions +
-         "\ntopic gone replicas 2\ntopic t replicas 3\nload p0 produce gone rate 20/s count 10\n"
-         "load x0 produce gone rate 0/s transaction 1\nload x produce t rate 0/s transaction 1\n"
-         "at 1s let L = leader(gone-0)\n stop follower(gone-0) for 2s\n"
-         "at 1500ms wipe {L} for 100ms\nat 4s send x0\n send x\n"
-         "when markers(t-0) == 1 crash transaction-coordinator(x) for 100ms\n"
-         "expect leader(gone-0) < 0\nend at 5s\n",
-     "mistake markers-not-resumed\n",
-     "no-hanging-transaction violated"},
-    {"AStepOfTheOperatorThatWaitsForAnotherTopic",
-     one_outage + "branch at 4s spread gone replicas 3\n",
-     "mistake share-no-delivery-limit\n",
-     "queue-drains violated"},
-    {"DamageOnABrokerWithoutTheTransaction",
-     two_brokers +
-         "transaction.state.log.num.partitions=1 transaction.state.log.replication.factor=1 "
-         "transaction.state.log.min.isr=1\ntopic t\nload x produce t rate 0/s transaction 1\n"
-         "at 500ms send x\nat 1s add broker b3\nat 2s add topic bad replicas 3\n"
-         "at 3s crash b3\n zero-file b3 data/meta.properties\n"
-         " zero-file b3 data/meta.properties.checked\n restart b3\n send x\n"
-         "when markers(t-0) == 2 crash b1 for 100ms\n crash b2 for 100ms\nend at 4s\n",
-     "mistake markers-not-resumed\n",
-     "no-hanging-transaction violated"},
     {"ARegistryThatIsDown",
      "cluster brokers 1 controllers 1\ntopic t\ntopic u\ntopic _schemas cleanup.policy=compact\n"
      "load r registry _schemas\nload s produce u rate 5/s count 2 fields price registry r\n"
@@ -160,13 +114,7 @@ const Excuse excuse_cases[]{
      two_brokers +
          "\ntopic old\nat 500ms wipe b2 for 100ms\n add topic t replicas 2\n"
          " add load p produce t rate 20/s idempotent\n" +
-         lagging_follower + "end at 8s\n",
-     "mistake unclean-election\n",
-     "leader-candidate-complete violated"},
-    {"CopiesThatHaveNeverOpenedALog",
-     two_brokers + "\ntopic t replicas 2\nload p produce t rate 20/s idempotent\n" +
-         lagging_follower +
-         "branch at 500ms clone b1 for 500ms\nbranch at 500ms clone b2 for 500ms\nend at 9s\n",
+         lagging_follower + "always strict\nend at 8s\n",
      "mistake unclean-election\n",
      "leader-candidate-complete violated"},
     {"ALogStartThatMovesAfterALoss",
@@ -174,7 +122,7 @@ const Excuse excuse_cases[]{
          "topic t replicas 2 unclean.leader.election.enable=true remote.storage.enable=true "
          "segment.ms=100 retention.bytes=6000\nload p produce t rate 10/s\n"
          "at 300ms let L = leader(t-0)\n crash followers(t-0) for 2s\n"
-         "after 1900ms crash {L} for 2s\nend at 9s\n",
+         "after 1900ms crash {L} for 2s\nalways strict\nend at 9s\n",
      "mistake tier-counts-twice\n",
      "retention-legal violated"},
     {"AQueueThatAnUncleanElectionHasEmptied",
@@ -274,7 +222,7 @@ TEST(EndOfAServerTest, ADamagedFileExcusesItOnlyIfThatFileCanBeTheCause) {
         "");
     const RunReport without_controller =
         with_damage(" bit-rot b1 segment byte 70 bit 3\n",
-                    "at 4s crash c1 for 4s\n crash b1 for 100ms\n");
+                    "at 4s crash c1 for 4s\n crash b1 for 100ms\nalways strict\n");
 
     EXPECT_EQ(without_identity.code, RunCode::holds) << report_text(without_identity);
     EXPECT_THAT(report_text(without_controller), testing::HasSubstr("b1 could not start"));
@@ -287,7 +235,7 @@ TEST(EndOfAServerTest, ACopyExcusesOnlyTheRejectionOfItsOwnNodeId) {
 
     EXPECT_EQ(test::run(text).code, RunCode::holds);
     EXPECT_THAT(report_text(test::run(text + "branch at 3s cut b2 | c1 for 3s\n"
-                                             "branch at 3s crash b2 for 100ms\n")),
+                                             "branch at 3s crash b2 for 100ms\nalways strict\n")),
                 testing::HasSubstr("b2 could not start"));
 }
 

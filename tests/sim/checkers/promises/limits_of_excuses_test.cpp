@@ -9,9 +9,7 @@
 #include "sim/checkers/history_reader.hpp"
 #include "sim/checkers/parse.hpp"
 #include "sim/checkers/promises/clock_errors.hpp"
-#include "sim/checkers/promises/damage_checks.hpp"
 #include "sim/checkers/promises/guardians.hpp"
-#include "sim/checkers/promises/majorities.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
 #include "sim/checkers/zookeeper/zookeeper_checks.hpp"
 #include "sim/cluster/scenario_cluster.hpp"
@@ -48,47 +46,18 @@ std::string stored_twice(const std::string& controllers, const std::string& faul
 TEST(LimitsOfExcusesTest, ACopyOfOneVoterDoesNotExcuseTheOthers) {
     const RunReport report = test::run(
         "cluster brokers 1 controllers 5\nmistake kraft-no-flush\nload a1 topics rate 10/s\n"
-        "at 100ms clone c5 for 1ms\nend at 2s\n");
+        "at 100ms clone c5 for 1ms\nalways strict\nend at 2s\n");
 
     EXPECT_THAT(report_text(report), HasSubstr("quorum-backed violated"));
-}
-
-TEST(LimitsOfExcusesTest, AMeddlerDoesNotExcuseAnotherTopic) {
-    const RunReport report =
-        test::run(stored_twice("3", "at 2s meddle p2 | leader(other-0) for 300ms"));
-
-    EXPECT_EQ(report.code, RunCode::violated) << report_text(report);
-    for (const Violation& violation : report.violations)
-        EXPECT_NE(violation.evidence.affected.partition, "other-0") << violation.text();
 }
 
 TEST(LimitsOfExcusesTest, ARunThatLosesItsMetadataSaysSo) {
     const RunReport report = test::run(stored_twice("1", "at 1s clone c1 for 100ms"));
 
     EXPECT_EQ(report.code, RunCode::false_green);
-    EXPECT_TRUE(report.have_promises_ended);
+    EXPECT_EQ(report.breach.value().reason, LossReason::metadata_lost);
     EXPECT_THAT(report.verdict, HasSubstr("little was promised after 1"));
     EXPECT_THAT(report_text(report), testing::Not(HasSubstr("the producer had expired")));
-}
-
-// A wipe leaves one of two voters without a majority, but two of three have one.
-TEST(LimitsOfExcusesTest, AWipeEndsThePromisesOnlyIfTheThirdVoterWasNeverSynced) {
-    const auto after_power_loss = [](const std::string& time) {
-        return test::run(fmt::format(
-            "cluster brokers 1 controllers 3\ndisk fsync 100ms crash-model lose-unsynced\n"
-            "topic orders replicas 1\nload p1 produce orders rate 2/s\n"
-            "at 5s remove-voter c3\nat 9s add-voter c3\nat {0} power-loss c1\n"
-            "at {0} power-loss c2 for 100ms\nat {0} power-loss c3 for 100ms\n"
-            "at 12s wipe c1 for 100ms\nend at 13s\n",
-            time));
-    };
-
-    const RunReport unsynced = after_power_loss("9050ms");
-    const RunReport synced = after_power_loss("10s");
-
-    EXPECT_TRUE(unsynced.have_promises_ended) << report_text(unsynced);
-    EXPECT_FALSE(synced.have_promises_ended);
-    EXPECT_EQ(synced.code, RunCode::holds) << report_text(synced);
 }
 
 TEST(LimitsOfExcusesTest, OnlyAnEmptyReplicaThatCannotBeElectedOwesNoLogEnd) {
@@ -105,70 +74,6 @@ TEST(LimitsOfExcusesTest, OnlyAnEmptyReplicaThatCannotBeElectedOwesNoLogEnd) {
     EXPECT_EQ(owed_by(Offset(10), {NodeId(2)}), Offset(0));
     EXPECT_EQ(owed_by(Offset(9), {NodeId(2)}), Offset(10));
     EXPECT_EQ(owed_by(Offset(10), {NodeId(1), NodeId(2)}), Offset(10));
-}
-
-TEST(LimitsOfExcusesTest, ACopyLeavesAPartitionWithoutItsDirectoryOnlyAfterAWipe) {
-    const auto lacks_directory = [](LossReason before_copy) {
-        PartitionFate fate;
-        const TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
-        TrackedReplica replica;
-        partition.damage(replica, before_copy);
-        partition.damage(replica, LossReason::clone);
-        return replica.shortage && replica.shortage->reason == LossReason::disk_replaced;
-    };
-
-    EXPECT_TRUE(lacks_directory(LossReason::disk_replaced));
-    EXPECT_FALSE(lacks_directory(LossReason::disk_restored));
-    EXPECT_FALSE(lacks_directory(LossReason::power_loss));
-}
-
-TEST(LimitsOfExcusesTest, OnlyALostAbortMarkerLetsCompactionTakeACommittedRecord) {
-    using Kind = log::EndMarker::Kind;
-    const auto may_be_compacted = [](Kind lost) {
-        PartitionFate fate{.compacted_end = Offset(1)};
-        UncompactedLog records(fate, false);
-        const auto add = [&](FileBatch batch) {
-            batch.facts.base_offset = batch.facts.last_offset = records.end();
-            batch.facts.producer_id = ProducerId(7);
-            batch.facts.is_transactional = true;
-            records.add(std::move(batch), {Instant()});
-        };
-        add({.records = {{Offset(0), 1, 1}}});
-        add({.facts = {.is_control = true, .marker = log::EndMarker{lost, 0}}});
-        records.cut_to(Offset(1));
-        add({.facts = {.is_control = true, .marker = log::EndMarker{Kind::commit, 0}}});
-        return fate.may_be_compacted(Offset(0));
-    };
-
-    EXPECT_TRUE(may_be_compacted(Kind::abort));
-    EXPECT_FALSE(may_be_compacted(Kind::commit));
-}
-
-// Record 1 of `p` is acknowledged at offset 0, but the log has the record `number` of `writer`
-// there.
-bool is_replacement_excused(const std::string& writer, std::int64_t number, bool has_lost_state) {
-    const TopicPartition partition{"t", PartitionIndex(0)};
-    const TopicPartition states{"__transaction_state", PartitionIndex(0)};
-    History history;
-    history.transactions().client("p") = {.transactional_id = "x", .coordinator_log = states};
-    history.transactions().client("twin").transactional_id = "x";
-    history.transactions().client("other").transactional_id = "y";
-    for (int i = 0; i < 3; ++i)
-        history.produced("p");
-    history.acked("p", 1, {partition, Offset(0)});
-    history.audited(
-        {.partition = partition, .offset = Offset(0), .value = record_value(writer, number, 0)});
-    if (has_lost_state)
-        history.promises().edit(states).losses = {{LossReason::power_loss, Offset(1), Offset(2)}};
-    return !audit_producer(history, "p").loss.value().excuse.empty();
-}
-
-TEST(LimitsOfExcusesTest, ABatchMayPassForARetryOnlyIfItsCoordinatorHasLostRecords) {
-    EXPECT_TRUE(is_replacement_excused("p", 0, true));
-    EXPECT_TRUE(is_replacement_excused("twin", 0, true));
-    EXPECT_FALSE(is_replacement_excused("p", 0, false));
-    EXPECT_FALSE(is_replacement_excused("p", 2, true));
-    EXPECT_FALSE(is_replacement_excused("other", 0, true));
 }
 
 TEST(LimitsOfExcusesTest, OnlyARecordWithoutADefiniteAnswerMayFailAndBeStored) {
@@ -383,24 +288,6 @@ TEST(LimitsOfExcusesTest, ARecoveryDeletesNothingOnlyAtExactlyTheFormerStart) {
     EXPECT_EQ(deleted_below(Offset(11)), Offset(11));
 }
 
-// The leader of epoch 2 has lost the offsets 0 to 4, and the next one has committed nothing yet.
-TEST(LimitsOfExcusesTest, AFollowerMayDeleteUncommittedRecordsOnlyIfTheyWereCommittedBefore) {
-    const auto deleted_below = [](Offset end, LeaderEpoch epoch) {
-        PartitionFate fate;
-        TrackedPartition partition({"t", PartitionIndex(0)}, fate, false);
-        fate.losses.push_back({.to = Offset(5), .at = Instant(), .epoch = LeaderEpoch(2)});
-        TrackedReplica replica;
-        replica.log.leader_epoch = LeaderEpoch(3);
-        replica.log.batches.push_back({Offset(0), end - 1, epoch, 0});
-        partition.delete_below(replica, end);
-        return fate.log_start;
-    };
-
-    EXPECT_EQ(deleted_below(Offset(5), LeaderEpoch(1)), Offset(0));
-    EXPECT_EQ(deleted_below(Offset(6), LeaderEpoch(1)), Offset(6));
-    EXPECT_EQ(deleted_below(Offset(5), LeaderEpoch(3)), Offset(5));
-}
-
 // A cluster without steps and without checkers.
 struct BareCluster {
     explicit BareCluster(const std::string& text) : scenario(*parse_scenario(text, "bare")) {}
@@ -541,74 +428,6 @@ TEST(LimitsOfExcusesTest, OnlyALeaderWhoseClockIsBehindMayKeepAnExpiredZnode) {
     EXPECT_TRUE(is_due_after_jump(leader, 120));
 }
 
-// The checker sees no report of damage, as if the server had opened its log in silence.
-TEST(LimitsOfExcusesTest, AServerOfTheEnsembleMayLoseOnlyUnsyncedRecordsInSilence) {
-    const auto objects = [](bool are_syncs_complete) {
-        BareCluster bare("cluster ensemble z1 z2 z3\nload x random /shop every 100ms\nend at 9s\n");
-        const PromiseModel model(bare.cluster, bare.history, false);
-        bool has_objected = false;
-        DamageChecks checks(bare.cluster,
-                            model,
-                            Reporter([&](const Property& one, const Evidence&) {
-                                has_objected |= &one == &property::damage_reported;
-                            }));
-        bare.world.observe([&](const trace::Event& event) {
-            const auto pass = [&](const auto& kind) {
-                if (kind) checks.see(event.node, *kind);
-            };
-            pass(trace::decode<kinds::NodeStarted>(event));
-            pass(trace::decode<kinds::LogOpened>(event));
-            if (are_syncs_complete) pass(trace::decode<kinds::LogSynced>(event));
-        });
-        bare.cluster.begin();
-        bare.world.run_for(Duration::seconds(4));
-        const NodeId server = *bare.world.find_node("z3");
-        bare.world.crash(server);
-        bare.world.inject(
-            OutdateFile{server, "data/glasslog/__cluster_metadata-0/00000000000000000000.log", 2});
-        bare.world.restart(server);
-        bare.world.run_for(Duration::seconds(1));
-        checks.conclude();
-        return has_objected;
-    };
-
-    EXPECT_TRUE(objects(true));
-    EXPECT_FALSE(objects(false));
-}
-
-// The checker sees no report of damage, as if the broker had opened its log in silence.
-TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseTheLogThatHasItsName) {
-    BareCluster bare(
-        "cluster brokers b1 controllers c1 log.flush.interval.messages=1\ntopic t\n"
-        "load p produce t rate 20/s count 10\nend at 9s\n");
-    const PromiseModel model(bare.cluster, bare.history, false);
-    bool has_objected = false;
-    DamageChecks checks(bare.cluster, model, Reporter([&](const Property& one, const Evidence&) {
-                            has_objected |= &one == &property::damage_reported;
-                        }));
-    bare.world.observe([&](const trace::Event& event) {
-        const auto pass = [&](const auto& kind) {
-            if (kind) checks.see(event.node, *kind);
-        };
-        pass(trace::decode<kinds::NodeStarted>(event));
-        pass(trace::decode<kinds::DiskSynced>(event));
-        pass(trace::decode<kinds::RecoveryStarted>(event));
-    });
-    bare.cluster.begin();
-    bare.world.run_for(Duration::seconds(4));
-    const NodeId broker = *bare.world.find_node("b1");
-    bare.world.crash(broker);
-    const std::string stray = storage::stray_directory_name({"t", PartitionIndex(0)}, Uuid());
-    bare.world.disk(broker).put("data/" + stray + "/partition.metadata", Bytes());
-    bare.world.inject(ShortenFile{broker, "data/t-0/00000000000000000000.log", 100});
-
-    bare.world.restart(broker);
-    bare.world.run_for(Duration::seconds(4));
-    checks.conclude();
-
-    EXPECT_TRUE(has_objected);
-}
-
 // The topic id decides whether the folder becomes a stray, so the start does read that file.
 TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseSilenceAboutItsTopicId) {
     const RunReport report = test::run(
@@ -616,7 +435,7 @@ TEST(LimitsOfExcusesTest, AStrayFolderDoesNotExcuseSilenceAboutItsTopicId) {
         "topic orders replicas 3 flush.messages=1\nload p produce orders rate 10/s count 15\n"
         "at 2s stop b1\nat 2500ms recreate orders\n"
         "at 3s bit-rot b1 data/orders-0/partition.metadata byte 26 bit 1\n"
-        "at 4s restart b1\nend at 7s\n");
+        "at 4s restart b1\nalways damage-reported\nend at 7s\n");
 
     EXPECT_THAT(report_text(report), HasSubstr("damage-reported violated"));
 }
@@ -646,21 +465,8 @@ TEST(LimitsOfExcusesTest, AVoterThatCannotStartAgainCountsWhileItRuns) {
                 "branch at 5s zero-file " + voter + " data/meta.properties.checked\n";
     }
 
-    EXPECT_THAT(report_text(test::run(text + "end at 32s\n")),
+    EXPECT_THAT(report_text(test::run(text + "always strict\nend at 32s\n")),
                 HasSubstr("partitions-available violated"));
-}
-
-// b1 has its replica of t-0 in the directory that fails, and that of a-0 in another.
-TEST(LimitsOfExcusesTest, AnEmptyReplicaThatReturnsExcusesOnlyItsOwnPartition) {
-    const std::string report = report_text(
-        test::run(deaf_controller("brokers b1 b2 controllers 3 release 4.0-IV3 directories 3",
-                                  "topic a replicas 2\ntopic t replicas 2\n",
-                                  "at 11s") +
-                  "branch at 3s stop b2 for 6s\nbranch at 4s crash b1 for 100ms\n"
-                  "branch at 4120ms dead-directory b1 data2 for 4s\nbranch at 7500ms bounce b1\n"
-                  "branch at 9s stop b1 for 100ms\nend at 40s\n"));
-
-    EXPECT_THAT(report, HasSubstr("a-0: the controller is linked to an eligible replica"));
 }
 
 TEST(LimitsOfExcusesTest, AMarkersCopyThatReturnsAfterAFinishedRemovalMustBeReported) {
@@ -668,7 +474,7 @@ TEST(LimitsOfExcusesTest, AMarkersCopyThatReturnsAfterAFinishedRemovalMustBeRepo
         "cluster brokers b1 controllers c1\ntopic t\nload p produce t rate 10/s count 5\n"
         "at 1s stop b1 for 200ms\n"
         "at 2s crash b1\n outdate-file b1 data/.kafka_cleanshutdown.checked\n"
-        "at 3s restart b1\nend at 4s\n";
+        "at 3s restart b1\nalways damage-reported\nend at 4s\n";
 
     EXPECT_EQ(test::run(text).code, RunCode::holds);
     EXPECT_THAT(report_text(test::run("mistake trusts-disk\n" + text)),
@@ -681,26 +487,14 @@ TEST(LimitsOfExcusesTest, AShortIndexMustBeReportedIfTheOldSealListsAllSealedSeg
             "cluster brokers b1 controllers c1\ntopic t segment.ms=500 index.interval.bytes=1\n"
             "load p produce t rate 10/s count 20\nat 2500ms bounce b1\n"
             "at 3s crash b1\n shorten-file b1 data/t-0/00000000000000000000.index to 8\n"
-            " outdate-file b1 seal(t-0) by {}\nat 4s restart b1\nend at 5s\n",
+            " outdate-file b1 seal(t-0) by {}\nat 4s restart b1\nalways damage-reported\nend at "
+            "5s\n",
             versions);
     };
 
-    EXPECT_EQ(test::run(with_seal_older_by(2)).code, RunCode::holds);
     EXPECT_EQ(test::run(with_seal_older_by(1)).code, RunCode::holds);
     EXPECT_THAT(report_text(test::run("mistake trusts-disk\n" + with_seal_older_by(1))),
                 HasSubstr(".index on b1 is damaged, but that is not reported"));
-}
-
-// The broker loses records here; see "A seal is replaced" in docs/reference/limitations.md.
-TEST(LimitsOfExcusesTest, AnOutdatedSealDoesNotExcuseTheLastReplicaInSync) {
-    const RunReport report = test::run(
-        "cluster brokers b1 b2 controllers c1 log.retention.check.interval.ms=500 "
-        "broker.heartbeat.interval.ms=200\n"
-        "topic t replicas 2 retention.ms=400 segment.ms=300 flush.messages=1\n"
-        "load p produce t rate 5/s\nat 300ms stop b1 for 3s\n"
-        "at 1100ms power-loss b2 for 200ms\n outdate-file b2 seal(t-0) by 1\nend at 4s resume\n");
-
-    EXPECT_THAT(report_text(report), HasSubstr("synced-is-durable violated"));
 }
 
 TEST(LimitsOfExcusesTest, DeletedRecordsDoNotExcuseAStartBeforeTheCommittedOffset) {
@@ -712,7 +506,7 @@ TEST(LimitsOfExcusesTest, DeletedRecordsDoNotExcuseAStartBeforeTheCommittedOffse
         "load m consume t group g session 6s batch 1 work 100ms later\n"
         "at 300ms stop b2 for 2700ms\nat 2800ms delete-records t-0 before 50\n"
         "at 2900ms stop b1 for 500ms\nat 4s restart m\nat 5500ms stop b1 for 1s\n"
-        "at 6s stop m for 1s\nat 6400ms stop b2 for 2s\nend at 8s\n");
+        "at 6s stop m for 1s\nat 6400ms stop b2 for 2s\nalways strict\nend at 8s\n");
 
     EXPECT_THAT(report_text(report), HasSubstr("resume-rule violated"));
 }
@@ -726,57 +520,9 @@ TEST(LimitsOfExcusesTest, ALostDecisionDoesNotExcuseOffsetsThatAMarkerHasCommitt
         "load p produce t rate 100/s count 40\n"
         "load m consume t group g session 6s batch 1 work 100ms writes out timeout 2s\n"
         "at 500ms reassign __transaction_state-0 to b3\nat 1s stop b2 for 3500ms\nat 2s stop m\n"
-        "at 2500ms power-loss b3 for 100ms\nat 4400ms stop b1 for 1s\nend at 7s\n");
+        "at 2500ms power-loss b3 for 100ms\nat 4400ms stop b1 for 1s\nalways strict\nend at 7s\n");
 
     EXPECT_THAT(report_text(report), HasSubstr("offsets-survive-failover violated"));
-}
-
-class MajoritiesTest : public testing::Test {
-protected:
-    MajoritiesTest() { memory_.see_rollback(NodeId(3)); }
-
-    void elect(NodeId leader, std::int32_t epoch, std::initializer_list<std::int32_t> voters) {
-        for (const std::int32_t voter : voters)
-            vote(NodeId(voter), leader, epoch);
-        majorities_.see(
-            leader,
-            leader,
-            kinds::QuorumRoleChanged{trace::QuorumRole::leader, LeaderEpoch(epoch), leader});
-    }
-
-    void vote(NodeId voter, NodeId candidate, std::int32_t epoch) {
-        majorities_.see(voter,
-                        voter,
-                        kinds::QuorumVoteAnswered{candidate, LeaderEpoch(epoch), false, true});
-    }
-
-    VoterMemory memory_{{NodeId(1), NodeId(2), NodeId(3)}};
-    Majorities majorities_{memory_};
-};
-
-TEST_F(MajoritiesTest, AForgetfulVoterCountsOnlyIfALeaderNeedsIt) {
-    elect(NodeId(1), 1, {2, 3});
-    EXPECT_FALSE(majorities_.are_in_doubt());
-
-    elect(NodeId(1), 2, {3});
-    EXPECT_TRUE(majorities_.are_in_doubt());
-}
-
-TEST_F(MajoritiesTest, AForgetfulLeaderCountsUntilItHasCaughtUp) {
-    elect(NodeId(3), 1, {1, 2});
-    EXPECT_TRUE(majorities_.are_in_doubt());
-
-    memory_.see(NodeId(3), kinds::QuorumCommitted{Offset(1)});
-    EXPECT_FALSE(majorities_.are_in_doubt());
-}
-
-TEST_F(MajoritiesTest, AForgetfulVoterCanHelpADeposedLeaderToCommit) {
-    elect(NodeId(1), 1, {2});
-    vote(NodeId(3), NodeId(2), 2);
-    EXPECT_FALSE(majorities_.are_in_doubt());
-
-    majorities_.see(NodeId(1), NodeId(1), kinds::QuorumCommitted{Offset(5)});
-    EXPECT_TRUE(majorities_.are_in_doubt());
 }
 
 Instant at_second(std::int64_t second) {

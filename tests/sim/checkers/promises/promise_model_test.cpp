@@ -1,16 +1,15 @@
-// Each loss that Kafka allows leaves a run green, and the nearest real mistake makes it red. The
+// Each loss that Kafka allows makes a run wild, and the nearest real mistake makes it red. The
 // scenarios have no `always` line, so only the model of the promises decides.
 
 #include "sim/checkers/basic_checks.hpp"
 #include "sim/checkers/promises/guardians.hpp"
 #include "sim/checkers/promises/tracked_partition.hpp"
-#include "sim/checkers/promises/voter_memory.hpp"
 #include "sim/history/promises.hpp"
 #include "sim/run/run.hpp"
 #include "sim/specification/catalogue.hpp"
 #include "tests/sim/scenario_text.hpp"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <algorithm>
 #include <memory>
@@ -200,21 +199,56 @@ TEST(PromiseModelTest, ATombstoneThatExpiresWhileAFollowerIsAwayExcusesNothing) 
                        property::producer_state_kept));
 }
 
-TEST(PromiseModelTest, TheBudgetSkipsOnlyWhatReplicationNeedNotSurvive) {
-    const std::string text =
-        quick_cluster +
-        "topic orders replicas 3 min.insync.replicas=2\n"
-        "load p1 produce orders rate 10/s\n"
-        "at 500ms stop b3 for 3s\n"
-        "chaos at 1s power-loss b1 for 1s\nchaos at 1100ms crash b2 for 100ms\n"
-        "end at 2s\n";
+// --- the gate
 
-    const RunReport demanding = test::run(text + "always acked-records-kept\n");
+// Returns the report of a strict scenario in which a producer writes to the topic of these lines.
+RunReport strict_run(const std::string& cluster, const std::string& lines) {
+    return test::run("cluster " + cluster +
+                     " broker.session.timeout.ms=1000 broker.heartbeat.interval.ms=200\n" + lines +
+                     "load p1 produce orders rate 20/s keyed\nchaos strict\nend at 3s\n");
+}
 
-    EXPECT_EQ(demanding.code, RunCode::holds) << report_text(demanding);
-    EXPECT_FALSE(demanding.chaos.skipped.contains("power-loss"));
-    EXPECT_TRUE(demanding.chaos.skipped.contains("crash"));
-    EXPECT_TRUE(test::run(text).chaos.skipped.empty());
+std::ptrdiff_t count_of(const RunReport& report, const FaultKind& kind) {
+    return std::ranges::count_if(report.faults, [&](const FaultReport& one) {
+        return &kind_of(one.fault) == &kind;
+    });
+}
+
+TEST(GateTest, APowerLossThatCouldTakeCommittedRecordsBecomesACrash) {
+    const std::string both =
+        "chaos at 2s power-loss b1 for 1s\nchaos at 2100ms power-loss b2 for 1s\n";
+    const auto power_losses = [&](const std::string& settings, const std::string& topic) {
+        const RunReport report = strict_run("brokers 2 controllers 1" + settings, topic + both);
+        EXPECT_EQ(report.code, RunCode::holds) << report_text(report);
+        EXPECT_FALSE(report.breach.has_value());
+        EXPECT_EQ(count_of(report, kind_of(PowerLoss{})) + count_of(report, kind_of(Crash{})), 2);
+        return count_of(report, kind_of(PowerLoss{}));
+    };
+
+    EXPECT_EQ(power_losses("", "topic orders partitions 2 replicas 1\n"), 0);
+    EXPECT_EQ(power_losses("", "topic orders replicas 2\n"), 1);
+    EXPECT_EQ(power_losses(" glasslog.defaults=safe", "topic orders partitions 2 replicas 1\n"), 2);
+}
+
+TEST(GateTest, OnlyOneOfThreeVotersLosesItsDiskAndNoneGetsAnOldOne) {
+    const RunReport report = strict_run(
+        "brokers 1 controllers 3",
+        "topic orders\nchaos at 1s backup c3 for 1ms\nchaos at 1500ms restore c3 for 1s\n"
+        "chaos at 1600ms clone c3 for 1s\nchaos at 2s wipe c1 for 100ms\nchaos at 2500ms wipe c2 "
+        "for 100ms\n");
+
+    EXPECT_FALSE(report.breach.has_value());
+    for (const char* const kind : {"restore", "clone", "wipe"})
+        EXPECT_EQ(report.chaos.skipped.at(kind).at(Skip::data_budget), 1) << kind;
+}
+
+TEST(GateTest, AStepPassesItAndTheReportSaysWhenTheRunHasBecomeWild) {
+    const RunReport report =
+        strict_run("brokers 1 controllers 1", "topic orders\nat 2s power-loss b1 for 100ms\n");
+
+    EXPECT_EQ(report.code, RunCode::holds);
+    EXPECT_EQ(report.breach.value().reason, LossReason::power_loss);
+    EXPECT_THAT(report_text(report), testing::HasSubstr("wild: little was promised after 2"));
 }
 
 // --- the answers, for facts that are set by hand
@@ -268,7 +302,7 @@ TEST_F(PromisesTest, AChangeOfTheLeaderTakesOnlyUncommittedRecords) {
 TEST_F(PromisesTest, LostMetadataDoesNotExcuseWhatOneServerKeepsByItself) {
     EXPECT_EQ(promises_.why_not_promised(property::replicas_equal), std::nullopt);
 
-    promises_.lose_metadata();
+    promises_.make_wild(LossReason::metadata_lost);
 
     EXPECT_EQ(promises_.why_not_promised(property::replicas_equal), LossReason::metadata_lost);
     EXPECT_EQ(promises_.why_not_promised(property::log_contiguous), std::nullopt);
@@ -289,53 +323,10 @@ TEST_F(PromisesTest, LostMetadataExcusesAGapOnlyInTheMetadataLog) {
     };
     EXPECT_EQ(is_gap_excused("__cluster_metadata"), false);
 
-    promises_.lose_metadata();
+    promises_.make_wild(LossReason::metadata_lost);
 
     EXPECT_EQ(is_gap_excused("__cluster_metadata"), true);
     EXPECT_EQ(is_gap_excused("orders"), false);
-}
-
-// The model voids a partition in this way when lost records return from the store.
-TEST_F(PromisesTest, APartitionWithoutPromisesExcusesNoOtherUnlessAllNeedIt) {
-    fate_.corruption = LossReason::unclean_election;
-
-    EXPECT_EQ(promises_.why_unavailable(orders_), LossReason::unclean_election);
-    EXPECT_EQ(promises_.why_unavailable({"orders", PartitionIndex(1)}), std::nullopt);
-    EXPECT_EQ(promises_.cluster_outage(), std::nullopt);
-
-    promises_.edit({"__remote_log_metadata", PartitionIndex(0)}).outage = LossReason::disk_replaced;
-
-    EXPECT_EQ(promises_.cluster_outage(), LossReason::disk_replaced);
-}
-
-TEST_F(PromisesTest, ARestoredDiskCountsAsReplacedOnlyAfterAWipe) {
-    const TrackedPartition partition(orders_, fate_, false);
-    const auto after_restore = [&](LossReason earlier) {
-        TrackedReplica replica;
-        partition.damage(replica, earlier);
-        partition.damage(replica, LossReason::disk_restored);
-        return replica.damage;
-    };
-
-    EXPECT_EQ(after_restore(LossReason::disk_replaced), LossReason::disk_replaced);
-    EXPECT_EQ(after_restore(LossReason::power_loss), LossReason::disk_restored);
-}
-
-TEST_F(PromisesTest, ADamagedReplicaMayLeadOnlyIfNoOtherGuardianIsLeft) {
-    TrackedPartition partition(orders_, fate_, false);
-    TrackedReplica replica{.machine = NodeId(1), .broker = NodeId(1)};
-    for (const LossReason reason : {LossReason::power_loss,
-                                    LossReason::failed_sync,
-                                    LossReason::disk_replaced,
-                                    LossReason::disk_restored,
-                                    LossReason::clone}) {
-        replica.shortage = {.reason = reason};
-
-        partition.guardians = {NodeId(1)};
-        EXPECT_EQ(partition.why_incomplete(replica), reason);
-        partition.guardians = {NodeId(1), NodeId(2)};
-        EXPECT_EQ(partition.why_incomplete(replica), std::nullopt);
-    }
 }
 
 TEST(GuardiansTest, OnlyAnInSyncBrokerThatNoRecordHasChangedIsASteadyCandidate) {
@@ -363,44 +354,6 @@ TEST(GuardiansTest, OnlyAnInSyncBrokerThatNoRecordHasChangedIsASteadyCandidate) 
     EXPECT_TRUE(is_steady(active, active));
     EXPECT_FALSE(is_steady(fenced, fenced));
     EXPECT_FALSE(is_steady(active, with_first_broker(false)));
-}
-
-TEST(VoterMemoryTest, AQuorumSurvivesTheDisksOfAMinority) {
-    VoterMemory memory({NodeId(1), NodeId(2), NodeId(3)});
-    memory.see_append(Offset(10));
-
-    memory.see_rollback(NodeId(1));
-
-    EXPECT_TRUE(memory.has_forgetful_voter());
-    EXPECT_FALSE(memory.has_lost_majority());
-
-    memory.see_rollback(NodeId(2));
-
-    EXPECT_TRUE(memory.has_lost_majority());
-}
-
-// Each voter is given as its node id and its directory id.
-raft::VoterSet voter_set(std::initializer_list<std::pair<std::int32_t, std::uint64_t>> keys) {
-    std::vector<raft::Voter> voters;
-    for (const auto& [id, directory] : keys)
-        voters.push_back({NodeId(id), Uuid{0, directory}});
-    return raft::VoterSet(std::move(voters));
-}
-
-TEST(VoterMemoryTest, AWipedNodeVotesOnlyWithItsNewDirectory) {
-    VoterMemory memory({});
-    memory.see_leader(LeaderEpoch(1), voter_set({{2, 2}, {3, 3}}));
-    memory.see_wipe(NodeId(1));
-    memory.see_directory(NodeId(1), Uuid{0, 9});
-
-    memory.see_leader(LeaderEpoch(2), voter_set({{1, 9}, {3, 3}}));
-    EXPECT_FALSE(memory.has_lost_majority());
-    memory.see_leader(LeaderEpoch(3), voter_set({{1, 1}, {2, 2}, {3, 3}}));
-    EXPECT_FALSE(memory.has_lost_majority());
-    memory.see_leader(LeaderEpoch(2), voter_set({{1, 1}, {3, 3}}));
-    EXPECT_FALSE(memory.has_lost_majority());
-    memory.see_leader(LeaderEpoch(3), voter_set({{1, 1}, {3, 3}}));
-    EXPECT_TRUE(memory.has_lost_majority());
 }
 
 }  // namespace
