@@ -76,7 +76,25 @@ constexpr DirectModel direct_models[]{
      30,
      {Feature::zookeeper_clients, Feature::zookeeper_clients}}};
 
+std::vector<const DirectModel*> models_of(std::span<const Feature> foci) {
+    std::vector<const DirectModel*> models;
+    for (const DirectModel& model : direct_models) {
+        if (foci.empty() || std::ranges::find_first_of(foci, model.subjects) != foci.end())
+            models.push_back(&model);
+    }
+    return models;
+}
+
 }  // namespace
+
+bool can_plant(const std::string& mistake, std::span<const Feature> foci) {
+    const Mistake* const planted = mistake_named(mistake);
+    const auto fits = [planted](const DirectModel* model) {
+        return planted->fits(model->simulation);
+    };
+    return planted != nullptr &&
+           (planted->fits(Simulation::scenario) || std::ranges::any_of(models_of(foci), fits));
+}
 
 Turn turn_of(std::uint64_t seed, std::span<const Feature> foci) {
     const bool is_dense = seed % mixed_every != 0;
@@ -109,11 +127,7 @@ std::optional<DirectFailure> run_direct(std::uint64_t seed,
                                         std::span<const Feature> foci,
                                         const std::string& mistake) {
     const Mistake* const planted = mistake_named(mistake);
-    std::vector<const DirectModel*> models;
-    for (const DirectModel& model : direct_models) {
-        if (foci.empty() || std::ranges::find_first_of(foci, model.subjects) != foci.end())
-            models.push_back(&model);
-    }
+    const std::vector<const DirectModel*> models = models_of(foci);
     if (models.empty()) return std::nullopt;
     const DirectModel& model = *models[seed % models.size()];
     if (planted != nullptr && !planted->fits(model.simulation)) return std::nullopt;

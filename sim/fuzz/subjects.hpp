@@ -27,6 +27,9 @@ Turn turn_of(std::uint64_t seed, std::span<const Feature> foci);
 // empty, which stands for all, if one of the files of `core` belongs to none.
 std::vector<Feature> subjects_of(std::span<const std::string> files);
 
+// True if a scenario can have the mistake, or the direct simulation of one of these subjects.
+bool can_plant(const std::string& mistake, std::span<const Feature> foci);
+
 struct DirectFailure {
     Failure failure;
     std::string command;  // the words after `sim` that repeat and shrink it

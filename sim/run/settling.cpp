@@ -99,6 +99,11 @@ bool can_hold_up(const LoadSpec& other, const LoadSpec& load) {
            (member != nullptr && !member->output.empty() && member->output == load.topic);
 }
 
+bool awaits_acknowledgements(const LoadSpec& load) {
+    const auto* const work = std::get_if<ProduceLoad>(&load.work);
+    return work != nullptr && work->acks != Acks::none;
+}
+
 using Reign = std::pair<NodeId, LeaderEpoch>;
 
 // Returns the active controller and its epoch, unless it is frozen or has no rival.
@@ -467,8 +472,7 @@ const LoadSpec* Settling::resume_producers() {
     std::vector<std::string> producers;
     for (const LoadSpec& load : cluster_.setup().loads) {
         if (!registry_of(load).empty() || !obstacle_of(load).empty()) continue;
-        const auto* const work = std::get_if<ProduceLoad>(&load.work);
-        const bool is_due = work != nullptr && work->acks != Acks::none;
+        const bool is_due = awaits_acknowledgements(load);
         if (is_due) producers.push_back(load.client);
         if (is_due || cluster_.waits_for_topics(load.client))
             world_.restart(*world_.find_node(load.client));
@@ -538,8 +542,12 @@ void Settling::freeze() {
     if (!reign) reign = reign_outside(cluster_, frozen);
     if (load.empty()) load = unserved_load();
     if (context_.is_aborted) return;
-    report(property::loads_served,
-           load.empty() ? std::nullopt : std::optional(load + " is not served"));
+    const auto writes = [this](const LoadSpec& one) {
+        return awaits_acknowledgements(one) && obstacle_of(one).empty();
+    };
+    if (!load.empty() || std::ranges::any_of(cluster_.setup().loads, writes))
+        report(property::loads_served,
+               load.empty() ? std::nullopt : std::optional(load + " is not served"));
     if (reign) {
         context_.run_until([] { return false; }, hold);
         const std::string text =

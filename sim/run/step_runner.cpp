@@ -676,7 +676,7 @@ std::set<NodeId> StepRunner::freeze() {
         std::set<NodeId> all = frozen;
         if (!nodes.empty()) all.insert(nodes.front());
         std::optional<Skip> skip;
-        if (nodes.size() < step.nodes.size() || nodes.empty() || refusal_of(step)) {
+        if (nodes.size() < step.nodes.size() || refusal_of(step)) {
             skip = Skip::no_target;
         } else if (!gate_->can_do_without(all)) {
             skip = Skip::data_budget;

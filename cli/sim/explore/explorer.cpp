@@ -93,8 +93,6 @@ Expected<sim::fuzz::Feature, InputError> subject_named(const std::string& name) 
 Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzOptions& options, GuestPolicy policy) {
     sim::fuzz::Recipe recipe;
     recipe.mistake = options.mistake;
-    if (!options.mistake.empty() && sim::mistake_named(options.mistake) == nullptr)
-        TRY(sim::find_mistake(options.mistake, sim::Simulation::scenario, "--mistake"));
     if (!options.guests.empty()) {
         sim::Scenario guests = TRY(read_scenario(options.guests, policy));
         if (!sim::has_guests(guests))
@@ -107,6 +105,8 @@ Expected<sim::fuzz::Recipe, InputError> recipe_of(const FuzzOptions& options, Gu
     for (const std::string_view name : split_list(options.focus, ',')) {
         if (!name.empty()) recipe.foci.push_back(TRY(subject_named(std::string(name))));
     }
+    if (!options.mistake.empty() && !sim::fuzz::can_plant(options.mistake, recipe.foci))
+        TRY(sim::find_mistake(options.mistake, sim::Simulation::scenario, "--mistake"));
     return recipe;
 }
 

@@ -79,9 +79,10 @@ void DamageChecks::see_leader(NodeId node, const trace::kinds::LeaderChanged& ch
     if (replica == nullptr || !replica->leads() || cases_.empty()) return;
     // If no other replica could lead, the model has just given up the records that this one lacks.
     const auto is_new = [this](const Loss& loss) {
-        return loss.at == world_.now() && loss.reason == LossReason::bit_rot && loss.from < loss.to;
+        return loss.at == world_.now() && loss.from < loss.to;
     };
-    const bool lacks = std::ranges::any_of(partition->losses(), is_new) ||
+    const bool lacks = (replica->damage == LossReason::bit_rot &&
+                        std::ranges::any_of(partition->losses(), is_new)) ||
                        (replica->is_damaged() && replica->log.end < partition->committed.end() &&
                         replica->log.leader_epoch >= partition->leader_epoch);
     note(property::damaged_replica_waits,

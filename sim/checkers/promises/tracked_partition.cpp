@@ -52,11 +52,11 @@ void TrackedPartition::damage(TrackedReplica& replica, LossReason reason) const 
         return;
     const Shortage before =
         replica.shortage.value_or(Shortage{.reason = reason, .former_end = Offset(0)});
-    replica.shortage = {
-        is_other_disk(reason) ? reason : before.reason,
-        state.leader_epoch,
-        is_other_disk(reason) ? Offset(INT64_MAX) : std::max(before.former_end, replica.log.end),
-        before.is_damage || reason == LossReason::bit_rot};
+    replica.shortage = {is_other_disk(reason) ? reason : before.reason,
+                        state.leader_epoch,
+                        reason == LossReason::clone ? Offset(INT64_MAX)
+                                                    : std::max(before.former_end, replica.log.end),
+                        before.is_damage || reason == LossReason::bit_rot};
 }
 
 // A crash can interrupt the deletion of a replica, or the restart of a log that has fallen behind

@@ -162,7 +162,9 @@ Read<void> take_on_event(TokenReader& line, Chaos& chaos) {
     return {};
 }
 
-Read<FaultStep> take_single_fault(TokenReader& line, const Scenario& scenario) {
+Read<FaultStep> take_single_fault(TokenReader& line,
+                                  const Scenario& scenario,
+                                  const char* example) {
     const TextPlace place = line.place();
     if (std::ranges::count(chaos_words(), line.peek().text) == 0)
         return Unexpected{line.error(phrase("a kind of random fault"), chaos_words())};
@@ -182,7 +184,22 @@ Read<FaultStep> take_single_fault(TokenReader& line, const Scenario& scenario) {
     return Unexpected{line.error_at(place,
                                     phrase("a random fault that does not end by itself"),
                                     phrase("for TIME, and no name"),
-                                    phrase("for example %1", "chaos at 3s crash b1 for 1s"))};
+                                    phrase("for example %1", example))};
+}
+
+// What takes data is over at once, so it cannot last.
+Read<FaultStep> take_frozen_fault(TokenReader& line, const Scenario& scenario) {
+    constexpr const char* example = "chaos frozen crash b1 for 5s";
+    const TextPlace place = line.place();
+    FaultStep step = TRY(take_single_fault(line, scenario, example));
+    const FaultKind& kind = *step.kind;
+    const bool takes_data = kind.harm == FaultHarm::data_loss || kind.is_damage() ||
+                            kind.operation == FaultOperation::clone;
+    if (!step.nodes.empty() && !takes_data) return step;
+    return Unexpected{line.error_at(place,
+                                    phrase("%1 cannot be frozen", kind.name),
+                                    phrase("a fault of a node that takes no data"),
+                                    phrase("for example %1", example))};
 }
 
 Read<void> check_chaos_on_guests(const TokenReader& line,
@@ -231,10 +248,10 @@ Read<void> take_chaos(TokenReader& line, Scenario& scenario) {
     const std::string form = TRY(line.take_one_of({"from", "on", "at", "frozen", "strict"}));
     if (form == "at") {
         const Duration time = TRY(line.take_duration());
-        FaultStep step = TRY(take_single_fault(line, scenario));
+        FaultStep step = TRY(take_single_fault(line, scenario, "chaos at 3s crash b1 for 1s"));
         scenario.timed_faults.push_back({time, std::move(step)});
     }
-    if (form == "frozen") scenario.frozen_faults.push_back(TRY(take_single_fault(line, scenario)));
+    if (form == "frozen") scenario.frozen_faults.push_back(TRY(take_frozen_fault(line, scenario)));
     if (form == "strict") scenario.has_gate = true;
     if (form != "from" && form != "on") return line.take_end();
     Chaos chaos;

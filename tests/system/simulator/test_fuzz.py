@@ -99,5 +99,6 @@ def test_the_changed_files_choose_the_subjects(terminal, tmp_path):
 def test_invalid_arguments_are_rejected(terminal):
     assert "did you mean 'tiers'" in terminal("sim fuzz --focus tier", code=2)
     terminal("sim fuzz --mistake none", code=2)
+    terminal("sim fuzz --mistake raft-figure-8 --focus transactions --seeds 1", code=2)
     terminal("sim fuzz --part 3/2", code=2)
     assert "nothing was tested" in terminal("sim fuzz --seeds 2 --part 3/3", code=4)

@@ -242,6 +242,37 @@ TEST(GateTest, OnlyOneOfThreeVotersLosesItsDiskAndNoneGetsAnOldOne) {
         EXPECT_EQ(report.chaos.skipped.at(kind).at(Skip::data_budget), 1) << kind;
 }
 
+TEST(GateTest, AWipedFollowerThatHasCaughtUpIsWholeWithoutANewLeader) {
+    const RunReport report = strict_run("brokers 3 controllers 1",
+                                        "topic orders replicas 3\n"
+                                        "at 500ms wipe follower(orders-0) for 100ms\n"
+                                        "at 2800ms wipe leader(orders-0) for 100ms\n");
+
+    EXPECT_FALSE(report.breach.has_value()) << report_text(report);
+}
+
+TEST(FrozenPhaseTest, WithoutAcknowledgementsNoLoadCountsAsServed) {
+    const RunReport report = test::run(
+        "cluster brokers 2 controllers 1\ntopic t replicas 2\nload p produce t acks=0\n"
+        "chaos frozen pause b1 for 1s\nalways loads-served\nend at 1s\n");
+
+    EXPECT_THAT(report.verdict, testing::HasSubstr("loads-served was never exercised"));
+}
+
+TEST(FrozenPhaseTest, OnlyAFaultOfANodeThatTakesNoDataCanBeFrozen) {
+    const auto is_valid = [](const std::string& fault) {
+        return parse_scenario("cluster brokers 2 controllers 1\nchaos frozen " + fault +
+                                  " for 1s\nend at 1s\n",
+                              "frozen")
+            .has_value();
+    };
+
+    EXPECT_TRUE(is_valid("stall-disk b1"));
+    for (const char* const fault :
+         {"clone b1", "power-loss b1", "bit-rot b1 segment", "rare-path some every 2"})
+        EXPECT_FALSE(is_valid(fault)) << fault;
+}
+
 TEST(GateTest, AStepPassesItAndTheReportSaysWhenTheRunHasBecomeWild) {
     const RunReport report =
         strict_run("brokers 1 controllers 1", "topic orders\nat 2s power-loss b1 for 100ms\n");
