@@ -65,7 +65,7 @@ def test_the_report_shrinks_what_the_parts_have_found(terminal, tmp_path):
 
 @pytest.mark.quick
 def test_a_failure_of_a_direct_simulation_has_a_command_that_repeats_it(terminal):
-    command = "sim fuzz --mistake vote-not-persisted --focus voters --first-failure --jobs 1 --shrink-seconds 0"
+    command = "sim fuzz --mistake raft-figure-8 --focus voters --first-failure --jobs 1 --shrink-seconds 0"
 
     failure = summary(terminal, command, code=1)["failures"][0]
 
