@@ -15,7 +15,8 @@ FOLDERS = ("log", "storage", "raft/machine", "raft/driver", "replication", "meta
            "coordinator", "zookeeper/member", "zookeeper/server", "zookeeper/tree", "zookeeper_mode", "broker/cluster")
 # These check or describe the state, and decide nothing.
 OBSERVING_FILES = re.compile(r"invariants|trace|dump|describe")
-OBSERVING_CALLS = re.compile(rb"CHECK|UNREACHABLE|static_assert|[\w.()>:-]*(emit|log_line|trace|observer|metrics|reserve)")
+OBSERVING_CALLS = re.compile(rb"CHECK|UNREACHABLE|static_assert|"
+                             rb"[\w.()>:-]*(emit|log_line|trace|observer|metrics|reserve)")
 ONE_IN = 88
 OFF_BY_ONE = {"<": b"<=", "<=": b"<", ">": b">=", ">=": b">"}
 EXITS = {"return_statement", "continue_statement", "break_statement"}
@@ -82,7 +83,8 @@ def drawn(root: Path) -> Iterator[tuple[str, Switch]]:
         for path in sorted((root / "core" / folder).rglob("*.cpp")):
             file = path.relative_to(root).as_posix()
             if not OBSERVING_FILES.search(path.name):
-                yield from ((file, one) for one in candidates(file, path.read_bytes()) if number_of(one.name) % ONE_IN == 0)
+                yield from ((file, one) for one in candidates(file, path.read_bytes())
+                            if number_of(one.name) % ONE_IN == 0)
 
 
 def is_kept_aside(name: str) -> bool:

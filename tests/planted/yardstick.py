@@ -76,7 +76,8 @@ class Result:
 
 
 def mutants_in(root: Path) -> Iterator[Mutant]:
-    mistakes = re.findall(r'^    \{\.name = "([^"]+)"', (root / "sim/mistakes/mistake_table.cpp").read_text(), re.MULTILINE)
+    rows = (root / "sim/mistakes/mistake_table.cpp").read_text()
+    mistakes = re.findall(r'^    \{\.name = "([^"]+)"', rows, re.MULTILINE)
     yield from (Mutant(name, Set.MISTAKES) for name in mistakes)
     for title, table in TABLES.items():
         for name, (file, original, planted, *_) in table.mutants.items():
@@ -135,7 +136,8 @@ class Yardstick:
             with output.open("w") as file:
                 process = subprocess.Popen([self.program, "sim", "fuzz", *arguments, "--jobs", "1", "--first-failure",
                                             "--shrink-seconds", "0", "--json"],
-                                           cwd=folder, env=os.environ | variables, stdout=file, stderr=subprocess.DEVNULL)
+                                           cwd=folder, env=os.environ | variables, stdout=file,
+                                           stderr=subprocess.DEVNULL)
                 _, status, usage = os.wait4(process.pid, 0)
                 process.returncode = os.waitstatus_to_exitcode(status)
             if process.returncode not in (0, 1, 2, 4):
@@ -182,7 +184,8 @@ def print_totals(results: dict[Set, list[Result]]) -> None:
     misses = [outcome for outcome in Outcome if outcome != Outcome.FOUND]
     print("set", "mutants", *(f"found in {seconds} s" for seconds in CURVE_SECONDS), *misses, sep="\t")
     for name, own in results.items():
-        found = [sum(one.outcome == Outcome.FOUND and one.seconds <= seconds for one in own) for seconds in CURVE_SECONDS]
+        found = [sum(one.outcome == Outcome.FOUND and one.seconds <= seconds for one in own)
+                 for seconds in CURVE_SECONDS]
         print(name, len(own), *found, *(sum(one.outcome == miss for one in own) for miss in misses), sep="\t")
 
 
