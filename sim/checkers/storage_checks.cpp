@@ -219,7 +219,11 @@ Offset StorageChecks::inspect(Found found, std::vector<FileSegment> segments, Of
                        world_.now(),
                        partition->loosest.delete_retention_ms,
                        partition->fate.log_start};
-    note(property::log_intact, found, log_intact(files));
+    // Lost batches can return from a compacted copy, so a wild run then demands only valid ones.
+    const auto is_valid = [](const FileSegment& segment) { return segment.fault.empty(); };
+    const bool has_reference = !history_.promises().is_wild() || partition->losses().empty();
+    if (has_reference || !std::ranges::all_of(files.segments, is_valid))
+        note(property::log_intact, found, log_intact(files));
     inspect_compaction(found, std::move(files));
     return agreed;
 }
