@@ -23,6 +23,7 @@ struct Call {
     Access access;
     std::string listener;          // name of the listener that received the request
     std::uint64_t connection = 0;  // rpc::ConnectionFacts::id
+    Instant connected_at = {};     // rpc::ConnectionFacts::accepted_at
     runtime::EventId event;
     rpc::Responder responder;
     UniqueFunction<void(typename Body::Response&)> amend = {};  // see Screening

@@ -84,6 +84,9 @@ public:
 
     const replication::PartitionId& id() const { return id_; }
 
+    // True if another broker may have taken over, although this one cannot learn of it.
+    bool is_outdated() const { return replicas_.is_outdated(id_); }
+
     shard::Shard<Machine>& shard() { return shard_; }
 
     // The shard must be active.

@@ -52,7 +52,7 @@ public:
     Expected<AnyHost*, shard::Refusal> route(
         PartitionIndex partition, shard::Refusal while_opening = shard::Refusal::loading) const {
         AnyHost* const host = find(partition);
-        if (host == nullptr) return Unexpected{shard::Refusal::not_leader};
+        if (host == nullptr || host->is_outdated()) return Unexpected{shard::Refusal::not_leader};
         if (host->shard().epoch() == no_leader_epoch) return Unexpected{while_opening};
         if (const auto why = host->shard().refusal()) return Unexpected{*why};
         if (is_forced_busy(runtime_)) return Unexpected{shard::Refusal::overloaded};

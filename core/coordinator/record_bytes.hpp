@@ -41,6 +41,27 @@ Expected<Message, DecodeError> after_prefix(ByteView bytes, std::int16_t version
     return std::move(decoded.message);
 }
 
+// Kafka ignores the headers of these records, so Glasslog's own fields go there. The result is
+// empty unless the record has such a header with `size` bytes.
+inline ByteView header_of(const protocol::RecordView& record,
+                          std::string_view key,
+                          std::size_t size) {
+    protocol::HeaderIterator headers(record);
+    for (protocol::HeaderView header; headers.next(header);) {
+        if (header.key == key && header.value && header.value->size() == size) return *header.value;
+    }
+    return {};
+}
+
+// The tombstones of a share group and of its states have this header, with an epoch as an int32.
+inline constexpr std::string_view share_epoch_header = "glasslog.share.epoch";
+
+// Returns -1 without the header, as in a log that Kafka has written.
+inline std::int32_t share_epoch_in(const protocol::RecordView& record) {
+    const ByteView value = header_of(record, share_epoch_header, sizeof(std::int32_t));
+    return value.empty() ? -1 : load_be<std::int32_t>(value.data());
+}
+
 // Calls `visit` for each record of a batch from the log, up to the first error.
 template <typename Visit>
 Expected<void, DecodeError> for_each_record(const protocol::BatchView& batch, const Visit& visit) {

@@ -733,6 +733,11 @@ bool ReplicaManager::is_outdated() const {
     return core_->is_outdated();
 }
 
+bool ReplicaManager::is_outdated(const PartitionId& id) const {
+    const State* const state = is_outdated() ? find(id) : nullptr;
+    return state != nullptr && state->replicas.size() > 1;
+}
+
 std::size_t ReplicaManager::unopened_count() const {
     return core_->unopened_count();
 }

@@ -131,6 +131,9 @@ public:
     // See DiskNews::is_outdated.
     bool is_outdated() const;
 
+    // See DiskGuard::is_outdated().
+    bool is_outdated(const PartitionId& id) const;
+
     // Counts the replicas whose logs could not be opened.
     std::size_t unopened_count() const;
 

@@ -114,6 +114,7 @@ struct ConnectionFacts {
     std::string listener;  // name, as in `listeners`
     runtime::Endpoint local;
     runtime::Endpoint peer;
+    Instant accepted_at = {};
     bool is_stranger = false;                 // see ServerLimits::login_listeners
     std::optional<std::string> subject = {};  // runtime::Connection::peer_subject()
 };

@@ -48,6 +48,7 @@ constexpr std::pair<Feature, runtime::RarePath> feature_paths[]{
     {Feature::consumer_groups, runtime::RarePath::lost_first_response},
     {Feature::streams_groups, runtime::RarePath::lost_first_response},
     {Feature::share_groups, runtime::RarePath::lost_first_response},
+    {Feature::share_groups, runtime::RarePath::late_request_copy},
     {Feature::share_groups, runtime::RarePath::dropped_share_session},
     {Feature::transactions, runtime::RarePath::lost_first_response},
     {Feature::voters, runtime::RarePath::early_snapshot},
@@ -540,8 +541,11 @@ void draw_frozen_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
     const auto freeze = [&](const std::string& node, bool is_broker) {
         FaultStep step = random_fault(*dice.pick(kinds), node, plan.patience * 2);
         if (step.kind != &sim::kind_of(CutOff{})) return scenario.frozen_faults.push_back(step);
-        const std::int64_t direction = dice.between(0, 2);
+        using enum CutDirection;
         const bool is_partial = is_broker && may_lose_only_brokers && dice.percent(40);
+        const bool may_be_deaf = is_partial || !is_broker || outlasts_session(scenario);
+        const auto direction = static_cast<std::int64_t>(
+            dice.pick({both_ways, may_be_deaf ? inbound : both_ways, outbound}));
         for (const PeerRole peers : {PeerRole::brokers, PeerRole::controllers, PeerRole::clients}) {
             step.values = {static_cast<std::int64_t>(peers), direction};
             if (!is_partial || peers == PeerRole::brokers) scenario.frozen_faults.push_back(step);

@@ -350,7 +350,7 @@ public:
     }
 
     // One member comes and goes while the others are slow to respond, so that a rebalance begins
-    // before the last one has ended.
+    // before the last one has ended. Or their heartbeats arrive after they have connected again.
     Episode flap_member() {
         const LoadSpec* const member = any_load(is_in_group);
         if (member == nullptr) return {};
@@ -363,12 +363,16 @@ public:
         }
         for (const LoadSpec& peer : setup_.loads) {
             if (&peer == member || group_of_load(peer) != group_of_load(*member)) continue;
-            episode.push_back(
-                {Duration(),
-                 FaultStep{.kind = &sim::kind_of(SlowLink{}),
+            FaultStep step{.kind = &sim::kind_of(SlowLink{}),
                            .nodes = {peer.client, other_nodes_word},
                            .values = {dice_.between(plan_.patience / 16, plan_.patience / 6)},
-                           .lasting = time}});
+                           .lasting = time};
+            if (dice_.percent(30))
+                step = {&sim::kind_of(StallConnections{}),
+                        step.nodes,
+                        {},
+                        dice_.between(time / 2, time)};
+            episode.push_back({Duration(), std::move(step)});
         }
         return episode;
     }

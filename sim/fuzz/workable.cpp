@@ -124,6 +124,12 @@ bool outlasts_failover(const Scenario& setup) {
            2 * number_in_file(file, settings::controller_quorum_fetch_timeout.key);
 }
 
+bool outlasts_session(const Scenario& setup) {
+    const broker::Properties file = server_properties(setup, setup.brokers.front());
+    return number_in_file(file, settings::replica_lag_time_max.key) >=
+           2 * number_in_file(file, settings::broker_session_timeout.key);
+}
+
 bool is_accepted(const Scenario& setup, const TopicSpec& topic, const Settings& before) {
     const metadata::ConfigValues earlier(before.begin(), before.end());
     const metadata::ConfigValues values(topic.configs.begin(), topic.configs.end());

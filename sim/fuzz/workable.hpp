@@ -19,6 +19,9 @@ Settings corrections_for(const Scenario& setup);
 // away.
 bool outlasts_failover(const Scenario& setup);
 
+// True if a leader that receives nothing is fenced before it removes its followers from the ISR.
+bool outlasts_session(const Scenario& setup);
+
 // True if the controller would let a topic with the settings `before` have those of `topic`.
 bool is_accepted(const Scenario& setup, const TopicSpec& topic, const Settings& before = {});
 

@@ -23,6 +23,7 @@ from tables import (  # noqa: E402
     basic,
     detectors,
     partitions,
+    races,
     raft,
     rooms,
     security,
@@ -38,6 +39,7 @@ PROPERTY_COLUMNS = ["first seed", "found in", "property", "commands left"]
 TABLES = {
     "rooms": Table(rooms.MUTANTS, finders.fast_tests_then_campaign, ["room", "kind", "found by"]),
     "basic": Table(basic.MUTANTS, finders.all_failing_tests, ["tests that fail"]),
+    "races": Table(races.MUTANTS, finders.all_failing_tests, ["tests that fail"]),
     "simulator": Table(simulator.MUTANTS, finders.first_failing_run, ["room", "search", "seeds", "first violation"]),
     "storage": Table(storage.MUTANTS, finders.storage_tests, ["found by"]),
     "raft": Table(raft.MUTANTS, finders.direct_properties("raft", 20_000), PROPERTY_COLUMNS),

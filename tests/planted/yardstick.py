@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Measures how soon `glasslog sim fuzz` finds each mutant. All of them are in one optimized build.
 
-The sets are the planted mistakes, the mutants of core in tests/planted/tables, and those that drawn.py
-draws. Half of these are kept aside: only their totals are printed, so that nobody tunes the search to them.
+The sets are the planted mistakes, the mutants of core in tests/planted/tables, the patches in
+tests/planted/blind, and the mutants that drawn.py draws. Half of these are kept aside: only their totals
+are printed, so that nobody tunes the search to them.
 
 The seeds first run without a mutant, which shows the switches that would have decided otherwise. A mutant
 repeats only the seeds that it infects in this way, and the others count with the time of that first run.
@@ -40,6 +41,7 @@ CURVE_SECONDS = (1, 10, 40)
 class Set(enum.StrEnum):
     MISTAKES = "mistakes"
     TABLES = "tables"
+    BLIND = "blind"
     DRAWN = "drawn"
     ASIDE = "aside"
 
@@ -75,6 +77,17 @@ class Result:
     failure: str = ""
 
 
+def patched(root: Path, patch: Path) -> Mutant:
+    """A patch changes one function."""
+    file = re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(), re.MULTILINE)[0]
+    done = subprocess.run(["patch", "--silent", "--reject-file=-", "--output=-", root / file, patch],
+                          capture_output=True, check=False)
+    switch = switch_for(patch.stem, (root / file).read_bytes(), done.stdout)
+    if done.returncode != 0 or switch is None:
+        raise Error(f"{patch.name} no longer fits {file}; update it")
+    return Mutant(switch.name, Set.BLIND, file, switch)
+
+
 def mutants_in(root: Path) -> Iterator[Mutant]:
     rows = (root / "sim/mistakes/mistake_table.cpp").read_text()
     mistakes = re.findall(r'^    \{\.name = "([^"]+)"', rows, re.MULTILINE)
@@ -86,6 +99,7 @@ def mutants_in(root: Path) -> Iterator[Mutant]:
                 changed = source.replace(original.encode(), planted.encode())
                 if switch := switch_for(f"{title}: {name}", source, changed):
                     yield Mutant(switch.name, Set.TABLES, file, switch)
+    yield from (patched(root, patch) for patch in sorted(root.glob("tests/planted/blind/*.patch")))
     for file, one in drawn.drawn(root):
         yield Mutant(one.name, Set.ASIDE if drawn.is_kept_aside(one.name) else Set.DRAWN, file, one)
 

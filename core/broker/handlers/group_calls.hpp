@@ -40,7 +40,8 @@ coordinator::Client client_of(const Call<Body>& call) {
             .host = "/" + call.access.requester().host,
             .version = call.version,
             .tenant = call.access.requester().tenant(),
-            .principal = call.access.requester().principal};
+            .principal = call.access.requester().principal,
+            .connected_at = call.connected_at};
 }
 
 // `failed` with the error of a response that is a Failure.

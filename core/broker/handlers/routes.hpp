@@ -82,6 +82,7 @@ void decode_and_call(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Re
                     .access = access_of(reactor, from, request.header),
                     .listener = from.listener,
                     .connection = from.id,
+                    .connected_at = from.accepted_at,
                     .event = request.event,
                     .responder = std::move(request.responder)};
     auto screening = screen(call.access, call.body, version, protocol::ListenerKind::broker);

@@ -15,7 +15,13 @@ namespace glasslog::raft {
 
 // The tail is the log end, because a leader can still commit records on an acknowledgement that the
 // asking node has forgotten. It must be durable, or a crash could leave a debt that nobody can pay.
+//
+// A leader that removes itself answers only when it has resigned. Suppose that A leaves {A, B, C},
+// and alone has a later record, which the emptied B takes as its debt. A then commits the removal,
+// and stands no more. B would refuse C for ever, because C cannot get that record.
 void Stepper::send_report(RequestToken token, const FetchRequest& request) {
+    if (is_leader() && !state_.is_voter())
+        return reply(token, FetchResponse{.error = WireError::broker_not_available});
     Report report{state_.self.id, {state_.last_epoch(), state_.log_end}, {}};
     if (state_.loss) report.tail = std::max(report.tail, state_.loss->tail);
     // A leader that removes itself is only in the former set.

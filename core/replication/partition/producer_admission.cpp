@@ -1,5 +1,7 @@
 #include "core/replication/partition/producer_admission.hpp"
 
+#include "core/log/elapsed.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -15,8 +17,9 @@ constexpr Duration in_flight_time_max = Duration::seconds(30);
 }  // namespace
 
 bool LedProducers::has_written(const log::ProducerState::Producer& producer, WallTime now) const {
-    return producer.is_active(now) && producer.batch_count > 0 &&
-           producer.batches().back().last_offset >= epoch_start;
+    if (!producer.is_active(now) || producer.batch_count == 0) return false;
+    return producer.batches().back().last_offset >= epoch_start ||
+           log::elapsed_ms(producer.last_timestamp, now) < log::retry_time_max.milliseconds();
 }
 
 std::int64_t LedProducers::count_writers(WallTime now) const {

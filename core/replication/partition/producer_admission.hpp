@@ -11,7 +11,8 @@
 //
 // A replica gives the batches that it loads or copies the present time, so after a restart a table
 // that has filled in a day seems all active. The previous leader cannot have admitted that many.
-// They therefore make a new leader give out only shares, but take no places from these.
+// They therefore make a new leader give out only shares, and take places from these only if the
+// timestamp of their last batch is recent. Otherwise each fail-over would admit further shares.
 
 #include "core/base/tenants.hpp"
 #include "core/log/producer_state.hpp"
@@ -32,7 +33,7 @@ struct LedProducers {
         return static_cast<std::int64_t>(table.producer_count_max() / 2);
     }
 
-    // True if it is active, and this leader has taken its last batch.
+    // True if it is active, and its last batch was taken by this leader or has a recent timestamp.
     bool has_written(const log::ProducerState::Producer& producer, WallTime now) const;
 
     // It visits all producers.
@@ -64,7 +65,7 @@ private:
     void remember(const log::BatchFacts& refused, Instant now, std::int64_t count_max);
 
     std::int64_t active_count_ = 0;
-    std::int64_t writer_count_ = 0;  // those of them that have written to this leader
+    std::int64_t writer_count_ = 0;  // those of them for which LedProducers::has_written() holds
     Instant next_count_at_;
     std::map<ProducerId, std::string> tenants_;  // who has admitted each by its share
     TenantLedger admitted_;                      // counts the same ones

@@ -207,7 +207,7 @@ CoordinatorLog::Added GroupLog::add_offset(const protocol::RecordView& record,
                                            const MirroredBatch& batch) {
     const auto named = TRY(coordinator::after_prefix<protocol::OffsetCommitKey>(*record.key, 0));
     const OffsetKey key{named.group, named.topic, named.partition};
-    GroupOffsets next{.committed = TRY(value_of_record<protocol::OffsetCommitValue>(record))};
+    GroupOffsets next{.committed = TRY(coordinator::offset_in(record))};
     if (next.committed && batch.facts.is_transactional) {
         GroupOffsets::Pending sent{batch.facts.producer_id, *std::move(next.committed)};
         next = offsets_[key].last().value;
@@ -380,6 +380,8 @@ void StoredProgress::add(const protocol::BatchView& batch, Instant now) {
     const auto add_record = [&](const protocol::RecordView& view) -> Expected<void, DecodeError> {
         const ShareRecord record = TRY(decode_share_record(view));
         const Progress added = record.value ? record.value->progress : Progress();
+        if (record.value) stored_.insert(record.key);
+        if (!record.value) stored_.erase(record.key);
         std::vector<Version>& versions = versions_[record.key];
         if (versions.empty()) versions.push_back({});
         if (!record.is_snapshot || includes(added, versions.back().progress)) {

@@ -225,6 +225,8 @@ public:
                       const coordinator::share::OffsetRange& range,
                       Instant since) const;
 
+    bool has_state(const coordinator::share::ShareKey& key) const { return stored_.contains(key); }
+
 private:
     struct Version {
         coordinator::share::Progress progress = {};
@@ -232,6 +234,7 @@ private:
     };
 
     std::map<coordinator::share::ShareKey, std::vector<Version>> versions_;  // the oldest first
+    std::set<coordinator::share::ShareKey> stored_;
 };
 
 }  // namespace glasslog::sim::servers

@@ -43,6 +43,23 @@ void list_obsolete_offsets(const KeptReplica& kept,
     }
 }
 
+// Nothing else would create the state again, so the members of the group would get no records.
+void list_missing_share_states(const KeptReplica& kept,
+                               const coordinator::State& state,
+                               std::vector<Chore>& into) {
+    for (const auto& [id, group] : state.groups) {
+        if (!group.stored.share.topics) continue;
+        for (const auto& [topic, index] :
+             coordinator::from_topic_list(group.stored.share.topics->initialized_topics)) {
+            const coordinator::share::ShareKey key{id, topic, index};
+            if (kept.layers.image.find_topic(topic) != nullptr &&
+                !kept.server.past.progress.has_state(key))
+                into.push_back(
+                    kept.chore(property::share_answers_stored, {}, key.text() + " has no state"));
+        }
+    }
+}
+
 // The text has the time of the last change, so an id that is used again has done its chore.
 void list_idle_transactional_ids(const KeptReplica& kept,
                                  const coordinator::transaction::State& state,
@@ -64,8 +81,10 @@ void list_coordinator_chores(const KeptReplica& kept, std::vector<Chore>& into) 
     const auto& [topic, index] = kept.mirror.replica().name();
     broker::Reactor& owner = kept.server.owner_of(kept.mirror.replica().id());
     if (topic == GroupLog::topic()) {
-        if (const auto* const state = owner.groups().state(index))
+        if (const auto* const state = owner.groups().state(index)) {
             list_obsolete_offsets(kept, *state, into);
+            list_missing_share_states(kept, *state, into);
+        }
     } else if (topic == TransactionLog::topic()) {
         if (const auto* const state = owner.transactions().state(index))
             list_idle_transactional_ids(kept, *state, into);

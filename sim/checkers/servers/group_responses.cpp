@@ -482,11 +482,16 @@ void check_offset_commit(const Exchange& exchange) {
     using Request = protocol::OffsetCommitRequest;
     check_committer<Request>(exchange);
     for (const auto& entry : confirmed_offsets<Request>(exchange)) {
-        const auto is_stored = [&](const GroupOffsets& offsets, const Uuid&) {
-            return offsets.committed && is_offset_of(*offsets.committed, entry.second);
+        const auto is_stored = [&](const GroupOffsets& offsets, const Uuid& topic) {
+            return offsets.committed && is_offset_of(*offsets.committed, entry.second) &&
+                   offsets.committed->topic_id == topic;
         };
         const std::string& group = exchange.asked.as<Request>().group_id;
-        check_offsets(exchange, group, entry.first, "the offset is stored", is_stored);
+        check_offsets(exchange,
+                      group,
+                      entry.first,
+                      "the offset is stored with its topic id",
+                      is_stored);
     }
 }
 

@@ -359,11 +359,11 @@ private:
     }
 
     // At most one node per run loses its disk. With a new directory id it is no longer a voter, so
-    // a majority must remain.
+    // a majority must remain. A voter without records cannot be told from a second such node.
     void wipe(std::uint8_t number) {
-        if (wiped_ != 0 || has_emptied_) return;
+        if (wiped_ != 0 || has_emptied_ || !world_.can_lose_a_disk()) return;
         const bool keeps_id = !has_dynamic_voters() || holds({1, 2}, Purpose::same_directory);
-        if (keeps_id ? !world_.can_lose_a_disk() : plan_.world.voters < 3 || has_removed_) return;
+        if (!keeps_id && (plan_.world.voters < 3 || has_removed_)) return;
         has_emptied_ = keeps_id;
         if (!keeps_id) wiped_ = number;
         apply({.verb = Verb::crash, .node = number});

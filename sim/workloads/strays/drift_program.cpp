@@ -372,7 +372,10 @@ void DriftProgram::use_share_state() {
     if (!choose_broker(share_state_topic, key.text()))
         return end_round(protocol::WireError::not_coordinator);
     const auto& [group, topic, index] = key;
-    const std::int32_t state_epoch = draw(4);
+    // The epochs rise with the time, because a removal fences the lower ones.
+    const auto state_epoch =
+        static_cast<std::int32_t>((runtime_.clock.now() - Instant()).milliseconds() / 1'000) +
+        draw(4);
     const LeaderEpoch leader_epoch(draw(4));
     const Offset start(draw(100));
     const std::int32_t chance = draw(10);
@@ -384,7 +387,9 @@ void DriftProgram::use_share_state() {
         return send(
             protocol::ReadShareGroupStateRequest{group, {{topic, {{index, leader_epoch}}}}});
     if (chance == 5)
-        return send(protocol::DeleteShareGroupStateRequest{group, {{topic, {{index}}}}});
+        return send(protocol::DeleteShareGroupStateRequest{
+            group,
+            {{topic, {{index, seldom() ? -1 : state_epoch}}}}});
     send(protocol::WriteShareGroupStateRequest{
         group,
         {{topic, {{index, state_epoch, leader_epoch, start, 0, {}}}}}});

@@ -55,7 +55,7 @@ void do_share_work(Reactor& reactor,
         requests.back().progress.raise_start(start);
     }
     for (const auto& [topic, index] : work.removed)
-        requests.push_back({StateRequest::Kind::remove, {group, topic, index}});
+        requests.push_back({StateRequest::Kind::remove, {group, topic, index}, work.state_epoch});
     auto report = [&reactor, group, work, done = std::move(done)](
                       const std::vector<StateResult>& results) mutable {
         ShareErrors errors;

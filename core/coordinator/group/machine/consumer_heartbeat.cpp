@@ -112,8 +112,8 @@ Status check_subscription(const Step& step, const Beat& beat) {
 //
 // The previous epoch is accepted from a member that has only missed the last response, and so
 // reports nothing beyond its assignment. The empty list above does not pass as such a retry,
-// because asking for a revocation overwrites the previous epoch (reconcile). As in Kafka, a delayed
-// heartbeat whose epoch is still accepted cannot be distinguished from a fresh one.
+// because asking for a revocation overwrites the previous epoch (reconcile). A delayed heartbeat
+// whose epoch is still accepted is known by its connection (note_connection).
 Status check_member_epoch(const CurrentAssignment& current,
                           std::int32_t epoch,
                           const std::optional<Partitions>& reported) {
@@ -226,6 +226,7 @@ Status handle(Step& step, const Beat& request) {
     if (step.group.type() != GroupType::classic) TRY(check_type(step, GroupType::consumer));
     const Identity who{request.member_id.empty() ? step.context.random.text() : request.member_id,
                        request.instance_id};
+    TRY(note_connection(step, who.member_id));
     if (request.member_epoch != joins) {
         // A member that was expelled before its group became classic again must rejoin, not end.
         if (step.is_new) return group_not_found(step);

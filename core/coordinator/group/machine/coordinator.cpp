@@ -210,6 +210,28 @@ Status check_identity(const Group& group, const Identity& who) {
     return fail(WireError::unknown_member_id, "The member is not in the group.");
 }
 
+// Suppose that A's heartbeat with an empty list is delayed. A connects again, and gains partition 0
+// without a new epoch. If the old heartbeat arrived after the target has moved that partition, B
+// would get it while A reads it. A delayed leave does the same to a member that has joined again.
+// Heartbeats have no sequence number, but a client sends them on one connection at a time, so the
+// order of the connections stands in for it. The test `AHeartbeatOnAFormerConnectionIsRefused`
+// checks it.
+Status note_connection(Step& step, const std::string& member_id) {
+    const StoredGroup& stored = step.group.stored;
+    std::map<std::string, Instant>& connections = step.group.connections;
+    if (connections.size() > 2 * (stored.members.size() + stored.streams.members.size())) {
+        std::erase_if(connections, [&](const auto& one) {
+            return !stored.members.contains(one.first) &&
+                   !stored.streams.members.contains(one.first);
+        });
+    }
+    Instant& newest = connections[member_id];
+    newest = std::max(newest, step.client.connected_at);
+    if (newest == step.client.connected_at) return {};
+    return fail(WireError::not_coordinator,
+                "The member has sent a heartbeat on a newer connection.");
+}
+
 // ------------------------------------------------------------------------------------- Coordinator
 
 Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Context& context) {

@@ -159,6 +159,9 @@ struct Group {
     // it is missing until its next heartbeat.
     std::map<std::string, Viewer> viewers;
 
+    // By member id, the Client::connected_at of the newest connection with a heartbeat.
+    std::map<std::string, Instant> connections;
+
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 
     GroupType type() const;

@@ -21,11 +21,12 @@ using RegexKey = protocol::ConsumerGroupRegularExpressionKey;
 // the size of a group in Kafka.
 constexpr std::size_t uncompressed_bytes_max = 256 << 10;
 
-// The tombstone of a share group has this header, with State::share_epoch as an int32. Kafka has no
-// record for it, but ignores headers. Compaction keeps a tombstone for delete.retention.ms, by
-// default a day, which is far longer than a request or an idle connection of the old group lasts.
-constexpr std::string_view share_epoch_header = "glasslog.share.epoch";
+// The value of an offset with a time of expiry has no field for the topic id.
+constexpr std::string_view topic_id_header = "glasslog.topic.id";
 
+// The tombstone of a share group has State::share_epoch in a header. Compaction keeps a tombstone
+// for delete.retention.ms, by default a day, which is far longer than a request or an idle
+// connection of the old group lasts.
 bool is_share_tombstone(const Record& record) {
     const auto* epoch = std::get_if<Single<ShareEpoch>>(&record);
     return epoch != nullptr && !epoch->value;
@@ -131,16 +132,30 @@ struct KeyOf {
 
 struct RecordBytes {
     Bytes key;
-    Bytes value;  // empty for a tombstone
+    Bytes value;                            // empty for a tombstone
+    std::vector<std::uint8_t> header = {};  // the value of the only header, if there is one
+    protocol::HeaderView header_view = {};
 };
 
-RecordBytes encode_record(const std::string& group, const Record& record) {
-    return std::visit(
+RecordBytes encode_record(const std::string& group,
+                          const Record& record,
+                          std::int32_t share_epoch) {
+    RecordBytes bytes = std::visit(
         [&](const auto& row) {
             return RecordBytes{key_bytes(KeyOf{group}(row)),
                                row.value ? value_bytes(*row.value) : Bytes()};
         },
         record);
+    const auto* const offset = std::get_if<OffsetRecord>(&record);
+    if (is_share_tombstone(record)) {
+        append_be(bytes.header, share_epoch);
+        bytes.header_view = {share_epoch_header, ByteView(bytes.header)};
+    } else if (offset != nullptr && offset->value && offset->value->expire_timestamp != -1) {
+        append_be(bytes.header, offset->value->topic_id.high);
+        append_be(bytes.header, offset->value->topic_id.low);
+        bytes.header_view = {topic_id_header, ByteView(bytes.header)};
+    }
+    return bytes;
 }
 
 // ---------------------------------------------------------------------------------------- decoding
@@ -195,7 +210,9 @@ Decoded with_value(const std::string& group, AnyRow row, const protocol::RecordV
 
 Decoded decode_offset(const protocol::RecordView& record) {
     const auto key = TRY(after_prefix<protocol::OffsetCommitKey>(*record.key, 0));
-    return with_value<CommittedOffset>(key.group, OffsetRecord{{key.topic, key.partition}}, record);
+    std::optional<CommittedOffset> offset = TRY(offset_in(record));
+    return std::optional(
+        GroupRecord{key.group, OffsetRecord{{key.topic, key.partition}, std::move(offset)}});
 }
 
 // A key that consists of the group.
@@ -261,35 +278,32 @@ Decoded decode_record(const protocol::RecordView& record) {
     }
 }
 
-// Returns 0 without the header, as in a log that Kafka has written.
-std::int32_t share_epoch_in(const protocol::RecordView& record) {
-    protocol::HeaderIterator headers(record);
-    for (protocol::HeaderView header; headers.next(header);) {
-        const ByteView value = header.value.value_or(ByteView());
-        if (header.key == share_epoch_header && value.size() == sizeof(std::int32_t))
-            return load_be<std::int32_t>(value.data());
-    }
-    return 0;
-}
-
 }  // namespace
+
+Expected<std::optional<CommittedOffset>, DecodeError> offset_in(
+    const protocol::RecordView& record) {
+    if (!record.value) return std::optional<CommittedOffset>();
+    const std::int16_t version = TRY(prefix_of(*record.value));
+    CommittedOffset offset = TRY(after_prefix<CommittedOffset>(*record.value, version));
+    if (const ByteView id = header_of(record, topic_id_header, sizeof(Uuid)); !id.empty())
+        offset.topic_id = {load_be<std::uint64_t>(id.data()), load_be<std::uint64_t>(&id[8])};
+    return std::optional(std::move(offset));
+}
 
 std::optional<Bytes> encode_batch(const std::string& group,
                                   std::span<const Record> records,
                                   WallTime timestamp,
                                   const BatchProducer& producer,
                                   std::int32_t share_epoch) {
-    std::vector<std::uint8_t> epoch_bytes;
-    append_be(epoch_bytes, share_epoch);
-    const protocol::HeaderView header{share_epoch_header, ByteView(epoch_bytes)};
     std::vector<RecordBytes> encoded;
+    encoded.reserve(records.size());  // the views point into it
     std::vector<protocol::NewRecord> views;
     std::size_t size = 0;
     for (const Record& record : records) {
-        const RecordBytes& bytes = encoded.emplace_back(encode_record(group, record));
+        const RecordBytes& bytes = encoded.emplace_back(encode_record(group, record, share_epoch));
         views.push_back({.timestamp = timestamp.milliseconds(), .key = bytes.key.view()});
         if (!bytes.value.empty()) views.back().value = bytes.value.view();
-        if (is_share_tombstone(record)) views.back().headers = std::span(&header, 1);
+        if (!bytes.header.empty()) views.back().headers = std::span(&bytes.header_view, 1);
         size += protocol::BatchBuilder::size_bound(views.back());
         if (size > batch_content_bytes_max) return std::nullopt;
     }

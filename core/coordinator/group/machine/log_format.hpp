@@ -32,6 +32,9 @@ std::optional<Bytes> encode_batch(const std::string& group,
                                   const BatchProducer& producer = {},
                                   std::int32_t share_epoch = 1);
 
+// Decodes the value of a record whose key is that of an offset. It is empty for a tombstone.
+Expected<std::optional<CommittedOffset>, DecodeError> offset_in(const protocol::RecordView& record);
+
 // Builds the groups from the batches of a partition, in the order of the log. It skips records of
 // unknown types. Offsets in a transaction count when it commits, unless a later record has replaced
 // them.

@@ -28,7 +28,7 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
 // False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
 // group would skip the first 500 records of the new topic. A timer deletes such offsets, but a
 // fetch can come first, so it compares the ids too; the test `ANewTopicWithTheSameNameHasNoOffsets`
-// checks both. Old records, and those with their own time of expiry, have no topic id.
+// checks both. Records that Kafka has written may have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
@@ -68,7 +68,7 @@ protocol::OffsetCommitResponse select_offsets(const Step& step,
                 .metadata = partition.committed_metadata.value_or(""),
                 .commit_timestamp = now,
                 .expire_timestamp = retention < 0 ? -1 : now + retention,
-                .topic_id = retention < 0 ? topic->id : Uuid()};  // a record has one or the other
+                .topic_id = topic->id};
         }
     }
     return response;

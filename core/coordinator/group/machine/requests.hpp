@@ -100,6 +100,7 @@ struct Client {
     bool requires_stable = false;  // OffsetFetch fails while a transaction may change the offset
     std::string tenant = {};
     std::string principal = {};
+    Instant connected_at = {};  // when this broker accepted the connection
 };
 
 struct Request {

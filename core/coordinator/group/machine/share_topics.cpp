@@ -130,10 +130,9 @@ ShareWork take_share_work(Step& step) {
     const std::optional<ShareTopics>& stored = step.group.stored.share.topics;
     const bool has_work =
         stored && !(stored->initializing_topics.empty() && stored->deleting_topics.empty());
-    // A deletion is handed out again only when its last handler has finished or given up. Otherwise
-    // the second handler could finish first, the topic would get a new state, and the late request
-    // of the first would remove that. hand_out() asserts it. The deadline is only in memory, so it
-    // does not cover a handler from before a fail-over or a roll-back (resume_share_group).
+    // A deletion is handed out again only when its last handler has finished or given up;
+    // hand_out() asserts it. A request of a handler from before a fail-over is fenced by its state
+    // epoch.
     if (!has_work || step.context.now < step.group.share.work_at) return {};
     const TopicStates states(step.group);
     ShareWork work = removal_of(step, states.deleting);

@@ -108,6 +108,9 @@ struct Identity {
 // It does not apply to share groups.
 Status check_identity(const Group& group, const Identity& who);
 
+// Fails if the heartbeat has come on a connection that its member has given up.
+Status note_connection(Step& step, const std::string& member_id);
+
 // The member id of a static member, or nullopt.
 std::optional<std::string> find_static(const Group& group,
                                        const std::optional<std::string>& instance_id);

@@ -357,6 +357,7 @@ Status handle(Step& step, const StreamsBeat& request) {
     if (const char* complaint = streams_beat_complaint(step, request))
         return fail(WireError::invalid_request, complaint);
     const std::string& id = request.member_id;
+    TRY(note_connection(step, id));
     const auto& members = step.group.stored.streams.members;
     std::optional<RoleTasks> reported;
     if (request.active_tasks)

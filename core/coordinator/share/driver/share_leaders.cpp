@@ -55,7 +55,8 @@ std::optional<LeaderEpoch> ShareLeaders::leader_epoch(const ShareKey& key) const
         surroundings_.image->find_partition(key.topic, key.index);
     const bool leads = !is_stopped_ && log != nullptr && state != nullptr && !log->is_failed &&
                        log->role == replication::Role::leader &&
-                       log->leader_epoch == state->leader_epoch;
+                       log->leader_epoch == state->leader_epoch &&
+                       !surroundings_.replicas.is_outdated({key.topic, key.index});
     return leads ? std::optional(log->leader_epoch) : std::nullopt;
 }
 

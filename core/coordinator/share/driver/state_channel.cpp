@@ -100,9 +100,7 @@ void StateChannel::transmit(std::uint64_t id, NodeId coordinator) {
     const Duration left = std::max(call.deadline - runtime_.clock.now(), call_backoff_max);
     metadata::BrokerChannel& channel =
         call.request.kind == StateRequest::Kind::summary ? queries_ : channel_;
-    // A deletion has no epoch, so a late copy could erase a new state (StateCoordinator::handle).
-    if (call.request.kind != StateRequest::Kind::remove)
-        channel.allow_late_copy(*image_, coordinator, message);
+    channel.allow_late_copy(*image_, coordinator, message);
     channel.send(*image_,
                  coordinator,
                  std::move(message),

@@ -18,16 +18,27 @@ using Stored = StateCoordinator::Stored;
 // A snapshot with this many ranges still fits in a batch of 1 MiB.
 constexpr std::size_t range_count_max = 40'000;
 
-std::int64_t stored_bytes(const ShareKey& key, const Stored& stored) {
-    return 256 + std::ssize(key.group) + 80 * std::ssize(stored.progress.deliveries.pieces());
+// A removal is remembered for this long. A request is repeated for only ten seconds.
+constexpr Duration removal_memory = Duration::seconds(300);
+
+std::int64_t key_bytes(const ShareKey& key) {
+    return 256 + std::ssize(key.group);
 }
 
-// An empty value makes a tombstone.
+std::int64_t stored_bytes(const ShareKey& key, const Stored& stored) {
+    return key_bytes(key) + 80 * std::ssize(stored.progress.deliveries.pieces());
+}
+
+// An empty value makes a tombstone, which can have the state epoch of its removal.
 template <typename Key>
-Bytes batch_of(const ShareKey& key, const Bytes& value, WallTime wall) {
-    const Bytes key_bytes = prefixed(Key::key, Key{key.group, key.topic, key.index}, 0);
-    protocol::NewRecord record{.timestamp = wall.milliseconds(), .key = key_bytes.view()};
+Bytes batch_of(const ShareKey& key, const Bytes& value, WallTime wall, std::int32_t epoch = -1) {
+    const Bytes encoded = prefixed(Key::key, Key{key.group, key.topic, key.index}, 0);
+    protocol::NewRecord record{.timestamp = wall.milliseconds(), .key = encoded.view()};
     if (!value.empty()) record.value = value.view();
+    std::vector<std::uint8_t> epoch_bytes;
+    append_be(epoch_bytes, epoch);
+    const protocol::HeaderView header{share_epoch_header, ByteView(epoch_bytes)};
+    if (epoch != -1) record.headers = std::span(&header, 1);
     protocol::BatchBuilder builder({});
     builder.append(record);
     return builder.build();
@@ -80,16 +91,9 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
                                                    const Context& context) const {
     using protocol::WireError;
     if (request.kind == Kind::prune) return prune(context);
+    if (request.kind == Kind::remove) return remove(request, context.wall);
     const auto found = state_.states.find(request.key);
     const bool exists = found != state_.states.end();
-    // DeleteShareGroupState carries no epoch, so nothing here can recognise a late `remove`. The
-    // group coordinator keeps it apart from new work: it initializes a topic again only after the
-    // deletion was confirmed (group/machine/share_topics.cpp). That does not cover a first copy
-    // that is delayed until after its repetition and the new `initialize`. It erases the new state,
-    // and reads fail until an operator sets the offsets; docs/reference/limitations.md says so.
-    if (request.kind == Kind::remove && !exists) return {};
-    if (request.kind == Kind::remove)
-        return {{}, {batch_of<ShareSnapshotKey>(request.key, {}, context.wall)}};
     if (context.image.find_partition(request.key.topic, request.key.index) == nullptr)
         return {{WireError::unknown_topic_or_partition}};
     if (request.kind == Kind::initialize) return initialize(request, context);
@@ -116,6 +120,22 @@ StateCoordinator::Outcome StateCoordinator::handle(const StateRequest& request,
     return outcome;
 }
 
+// Suppose that a removal is delayed until after its repetition, and a new group with the same name
+// has its state. That state has a higher epoch, and stays. The test `ALateRemovalKeepsALaterState`
+// checks it. Kafka sends no epoch.
+StateCoordinator::Outcome StateCoordinator::remove(const StateRequest& request,
+                                                   WallTime wall) const {
+    const auto found = state_.states.find(request.key);
+    const auto removal = state_.removals.find(request.key);
+    const std::int32_t epoch = request.state_epoch;
+    const bool is_due =
+        found != state_.states.end()
+            ? epoch == -1 || epoch >= found->second.state_epoch
+            : epoch > (removal == state_.removals.end() ? -1 : removal->second.state_epoch);
+    if (!is_due) return {};
+    return {{}, {batch_of<ShareSnapshotKey>(request.key, {}, wall, epoch)}};
+}
+
 // A repeated request of the group coordinator can arrive after members have begun to work. If it
 // reset the state again, the records that they have finished would be delivered once more. The test
 // `ALateInitializationKeepsTheProgress` checks it.
@@ -137,6 +157,12 @@ StateCoordinator::Outcome StateCoordinator::initialize(const StateRequest& reque
         // state. A deposed leader could read the new one, and would then deliver records and
         // confirm them as if it still led. check_fence_kept() asserts it.
         next.leader_epoch = found->second.leader_epoch;
+    } else if (const auto removal = state_.removals.find(request.key);
+               removal != state_.removals.end() && request.state_epoch != -1 &&
+               request.state_epoch <= removal->second.state_epoch) {
+        // The next group with this name would inherit the start that was meant for the deleted one.
+        // The test `ALateInitializationBringsNoRemovedStateBack` checks it.
+        return {{protocol::WireError::fenced_state_epoch}};
     } else if (state_.memory_bytes >= limits_.memory_bytes_max) {
         return {{protocol::WireError::coordinator_not_available}};
     }
@@ -207,6 +233,11 @@ StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const 
                                                  : snapshot_batch(key, stored, context.wall));
         }
     }
+    for (const auto& [key, removal] : state_.removals) {
+        if (context.wall - removal.time >= removal_memory &&
+            outcome.batches.size() < batch_count_max)
+            outcome.batches.push_back(batch_of<ShareSnapshotKey>(key, {}, context.wall));
+    }
     return outcome;
 }
 
@@ -214,7 +245,7 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::BatchView& 
                                                      Offset base) {
     if (batch.is_control()) return {};
     return for_each_record(batch, [&](const protocol::RecordView& record) {
-        return replay(record, base);
+        return replay(record, base, WallTime::from_milliseconds(batch.max_timestamp()));
     });
 }
 
@@ -222,7 +253,8 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::BatchView& 
 // snapshot or tombstone replaces both, or it was in a damaged batch. The key then has no state
 // until it gets another snapshot.
 Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView& record,
-                                                     Offset base) {
+                                                     Offset base,
+                                                     WallTime time) {
     const std::int16_t type = TRY(prefix_of(record.key.value_or(ByteView())));
     if (type != ShareSnapshotKey::key && type != ShareUpdateKey::key) return {};
     const auto [group, topic, index] = TRY(after_prefix<ShareSnapshotKey>(*record.key, 0));
@@ -254,9 +286,14 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView&
         state_.memory_bytes -= stored_bytes(key, found->second);
         state_.states.erase(found);
     }
-    if (!next) return {};
-    state_.memory_bytes += stored_bytes(key, *next);
-    state_.states.emplace(key, std::move(*next));
+    if (state_.removals.erase(key) > 0) state_.memory_bytes -= key_bytes(key);
+    if (next) {
+        state_.memory_bytes += stored_bytes(key, *next);
+        state_.states.emplace(key, std::move(*next));
+    } else if (const std::int32_t epoch = share_epoch_in(record); epoch != -1) {
+        state_.memory_bytes += key_bytes(key);
+        state_.removals[key] = {epoch, time};
+    }
     return {};
 }
 

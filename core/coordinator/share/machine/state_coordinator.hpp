@@ -17,6 +17,8 @@
 // - The read of a new leader fences all earlier leaders (handle, fencing_error).
 // - A reset has a higher state epoch, which fences the leader that has the old state
 //   (fencing_error), and a repeated one has no effect (initialize).
+// - A delayed removal spares a later state, and a delayed initialization brings no removed state
+//   back (remove, initialize).
 // - Only records below the latest snapshot of every key are deleted (prune).
 //
 // Sources: KIP-932; docs/explanation/share-groups.md, "Stored state".
@@ -37,6 +39,7 @@ namespace glasslog::coordinator::share {
 // initialize   sets the start offset and the state epoch; with no_offset it keeps an existing state
 // read         also fences the leaders of earlier epochs
 // write        merges `progress`
+// remove       deletes a state of at most this state epoch
 // prune        concerns all keys; its result has the offset up to which the log can be deleted
 struct StateRequest {
     enum class Kind : std::uint8_t { initialize, read, write, remove, summary, prune };
@@ -91,9 +94,15 @@ public:
         std::int64_t update_count = 0;
     };
 
+    struct Removal {
+        std::int32_t state_epoch = 0;
+        WallTime time;
+    };
+
     struct State {
         std::map<ShareKey, Stored> states;
-        std::int64_t memory_bytes = 0;  // an estimate
+        std::map<ShareKey, Removal> removals;  // of the last minutes, for keys without a state
+        std::int64_t memory_bytes = 0;         // an estimate
     };
 
     struct Limits {
@@ -124,10 +133,13 @@ public:
     const State& state() const { return state_; }
 
 private:
+    Outcome remove(const StateRequest& request, WallTime wall) const;
     Outcome initialize(const StateRequest& request, const Context& context) const;
     Outcome update(const StateRequest& request, const Stored& stored, WallTime wall) const;
     Outcome prune(const Context& context) const;
-    Expected<void, DecodeError> replay(const protocol::RecordView& record, Offset base);
+    Expected<void, DecodeError> replay(const protocol::RecordView& record,
+                                       Offset base,
+                                       WallTime time);
 
     Limits limits_;
     State state_;

@@ -6,6 +6,7 @@
 #include "core/protocol/api.hpp"
 #include "core/protocol/codec/walk.hpp"
 #include "core/protocol/errors.hpp"
+#include "core/protocol/messages/cluster/log_report.hpp"
 
 namespace glasslog::protocol {
 
@@ -21,8 +22,12 @@ struct DeleteShareGroupStateRequest {
 
     struct Partition {
         PartitionIndex partition;
+        std::int32_t state_epoch = -1;  // Glasslog's own; a state with a higher epoch stays
 
-        static void walk(auto& self, auto& w) { w.field("partition", self.partition); }
+        static void walk(auto& self, auto& w) {
+            w.field("partition", self.partition);
+            w.field("state_epoch", self.state_epoch, tagged(first_own_tag, -1));
+        }
 
         friend bool operator==(const Partition&, const Partition&) = default;
     };

@@ -218,6 +218,24 @@ TEST(RaftTest, ALeaderThatRemovesItselfResignsWhenTheRemovalIsCommitted) {
     EXPECT_EQ(role_name(lab.state(first)), "observer");
 }
 
+TEST(RaftTest, ALeaderThatRemovesItselfReportsNoLogToAnEmptiedVoter) {
+    RaftLab lab(3);
+    lab.run(long_enough);
+    const std::int32_t first = lab.leader();
+    lab.node(first % 3 + 1).is_cut = true;
+    lab.send_request(first, RemoveVoterRequest{key_of(voter(first))});
+    const FetchRequest inquiry{.epoch = LeaderEpoch(0),
+                               .replica = {},
+                               .offset = Offset(0),
+                               .last_fetched_epoch = LeaderEpoch(0),
+                               .max_wait = Duration()};
+
+    const Effects effects = lab.node(first).raft->step(lab.now(), Received{RequestToken(1), inquiry});
+
+    ASSERT_EQ(effects.reply.size(), 1U);
+    EXPECT_FALSE(std::get<FetchResponse>(std::get<Response>(effects.reply[0].answer)).report);
+}
+
 TEST(RaftTest, ARemovedVoterWithTheOnlyUsableLogLeadsUntilItsRemovalIsCommitted) {
     RaftLab lab(3);
     lab.run(long_enough);

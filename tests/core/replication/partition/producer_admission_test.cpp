@@ -84,21 +84,26 @@ TEST_F(ProducerAdmissionTest, ASecondBatchDoesNotOvertakeARefusedFirstOne) {
     EXPECT_TRUE(write("eve", batch_of(1, 101)));
 }
 
-TEST_F(ProducerAdmissionTest, AFloodOnTwoLeadersEvictsNoProducerThatMayRetry) {
+TEST_F(ProducerAdmissionTest, AFloodOnManyLeadersEvictsNoProducerThatMayRetry) {
     ASSERT_TRUE(write("shop", batch_of(1)));
     flood("eve", 2'000);
 
-    admission = {};
-    epoch_start = end;
-    flood("eve", 2'000);
+    for (int leader = 0; leader < 20; ++leader) {
+        admission = {};
+        epoch_start = end;
+        flood("eve", 2'000);
+    }
 
     EXPECT_TRUE(is_remembered(1));
     EXPECT_TRUE(write("eve", batch_of(200, 1))) << "an active producer goes on";
 }
 
 TEST_F(ProducerAdmissionTest, AFullTableThatWasLoadedLeavesEachTenantAShare) {
-    for (int i = 0; i < 2 * active_max; ++i, ++end)
-        table.apply(batch_of(5'000 - i));
+    for (int i = 0; i < 2 * active_max; ++i, ++end) {
+        log::BatchFacts old = batch_of(5'000 - i);
+        old.max_timestamp = old.max_timestamp - log::retry_time_max;
+        table.apply(old);
+    }
     epoch_start = end;
 
     EXPECT_EQ(flood("shop", 50), 50);

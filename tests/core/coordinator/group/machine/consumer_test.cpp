@@ -55,6 +55,23 @@ TEST_F(ConsumerGroupTest, ADelayedHeartbeatConfirmsNoRevocation) {
     EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
 }
 
+TEST_F(ConsumerGroupTest, AHeartbeatOnAFormerConnectionIsRefused) {
+    lab.beat(joining_beat("a"));
+    const Beat delayed = owning_beat("b", lab.beat(joining_beat("b")).member_epoch, {});
+    lab.use_connection(1);
+    lab.beat(owning_beat("a", -1, {}));
+    const Partitions all = assigned(lab.beat(delayed));
+    lab.beat(joining_beat("c"));
+
+    lab.use_connection(0);
+    EXPECT_EQ(lab.error_of(delayed), WireError::not_coordinator);
+    EXPECT_EQ(lab.error_of(owning_beat("b", -1, {})), WireError::not_coordinator);
+
+    lab.use_connection(1);
+    EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
+    EXPECT_EQ(assigned(lab.beat(owning_beat("b", 4, all))).size(), 2U);
+}
+
 TEST_F(ConsumerGroupTest, AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen) {
     lab.beat(joining_beat("a"));
     lab.beat(joining_beat("b"));

@@ -63,9 +63,12 @@ Token GroupLab::send(Request::Body body, protocol::Version version) {
     BatchProducer producer;
     if (const auto* commit = std::get_if<CommitInTransaction>(&body))
         producer = {commit->producer_id, commit->producer_epoch};
-    take(coordinator_.handle({"g", {"app", "/10.0.0.1", version}, std::move(body)},
-                             token,
-                             context()),
+    take(coordinator_.handle(
+             {"g",
+              {.id = "app", .host = "/10.0.0.1", .version = version, .connected_at = connected_at_},
+              std::move(body)},
+             token,
+             context()),
          before,
          producer);
     return token;

@@ -78,6 +78,11 @@ public:
     void delete_topic(const std::string& name);
     void configure_group(metadata::ConfigValues values);
 
+    // The next requests come on this connection. Higher numbers were accepted later.
+    void use_connection(std::int64_t number) {
+        connected_at_ = Instant() + Duration::seconds(number);
+    }
+
     void refuse_appends(bool refuses) { refuses_ = refuses; }
 
     // A new coordinator loads the log. Waiting requests get NOT_COORDINATOR.
@@ -107,6 +112,7 @@ private:
     metadata::Image image_;
     std::uint64_t topics_version_ = 0;
     Instant now_;
+    Instant connected_at_;
     LogReplay log_;
     std::vector<Record> written_;
     bool refuses_ = false;

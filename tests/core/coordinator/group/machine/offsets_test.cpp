@@ -87,6 +87,19 @@ TEST_F(GroupOffsetsTest, ANewTopicWithTheSameNameHasNoOffsets) {
     EXPECT_TRUE(lab.group().stored.offsets.empty());
 }
 
+TEST_F(GroupOffsetsTest, ANewTopicInheritsNoOffsetWithARetentionTime) {
+    protocol::OffsetCommitRequest request = commit_request("", -1, Offset(500));
+    request.retention_time_ms = 3'600'000;
+    lab.send(request, protocol::Version(4));
+    lab.fail_over();
+    ASSERT_EQ(lab.committed(), Offset(500));
+
+    lab.delete_topic("orders");
+    lab.set_topic("orders", Uuid{7, 9}, 1);
+
+    EXPECT_EQ(lab.committed(), no_offset);
+}
+
 TEST_F(GroupOffsetsTest, DeletesOnlyAGroupWithoutMembers) {
     form_pair();
     commit(first, 1);

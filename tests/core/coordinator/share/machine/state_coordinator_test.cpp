@@ -20,8 +20,7 @@ protected:
     }
 
     StateResult ask(const StateRequest& request) {
-        auto [result, batches] =
-            coordinator.handle(request, {WallTime(), image, Offset(std::ssize(log))});
+        auto [result, batches] = coordinator.handle(request, {now, image, Offset(std::ssize(log))});
         for (const Bytes& batch : batches) {
             EXPECT_TRUE(coordinator.replay(*protocol::BatchView::read(batch.view()),
                                            Offset(std::ssize(log))));
@@ -49,6 +48,7 @@ protected:
 
     const ShareKey key{"g", jobs_id, PartitionIndex(0)};
     metadata::Image image;
+    WallTime now;
     StateCoordinator coordinator{{.updates_per_snapshot = 3}};
     std::vector<Bytes> log;
 };
@@ -87,6 +87,36 @@ TEST_F(StateCoordinatorTest, RejectsAWriteWithoutAStateOrAPartition) {
     EXPECT_EQ(write_start(9), WireError::invalid_request);
     EXPECT_EQ(ask({Kind::initialize, {"g", jobs_id, PartitionIndex(2)}}).error,
               WireError::unknown_topic_or_partition);
+}
+
+TEST_F(StateCoordinatorTest, ALateRemovalKeepsALaterState) {
+    ask({Kind::remove, key, 3});
+    ask({Kind::initialize, key, 4, no_leader_epoch, {Offset(7)}});
+
+    EXPECT_EQ(ask({Kind::remove, key, 3}).error, WireError::none);
+
+    EXPECT_EQ(start(), Offset(7));
+}
+
+TEST_F(StateCoordinatorTest, ALateInitializationBringsNoRemovedStateBack) {
+    ask({Kind::remove, key, 3});
+    ask({Kind::prune});
+    load_from(Offset(0));
+
+    ask({Kind::initialize, key, 3, no_leader_epoch, {Offset(7)}});
+    ask({Kind::initialize, key, 4});
+
+    EXPECT_EQ(start(), no_offset);
+}
+
+TEST_F(StateCoordinatorTest, ForgetsARemovalAfterFiveMinutes) {
+    ask({Kind::remove, key, 3});
+
+    now = now + Duration::seconds(300);
+    ask({Kind::prune});
+
+    EXPECT_EQ(coordinator.state().memory_bytes, 0);
+    EXPECT_EQ(ask({Kind::initialize, key, 2}).error, WireError::none);
 }
 
 TEST_F(StateCoordinatorTest, ThePrunedLogHasTheStateOfBusyAndIdleKeys) {
