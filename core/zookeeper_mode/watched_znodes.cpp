@@ -104,6 +104,7 @@ void ActiveController::take_cluster(StoredCluster cluster,
     arm_timer();
     replay(records_of(cluster));
     trusted_ = std::move(cluster.trusted);
+    doubted_.clear();  // the new image does not show which of them have gone
     replay_brokers(cluster.brokers);
     links_.drop_all();
     have_brokers_changed_ = true;

@@ -88,7 +88,9 @@ void draw_hardware(const Plan& plan, Dice& dice, Scenario& scenario) {
     if (dice.percent(25)) scenario.disk.append = draw_latency(plan, 20, dice);
     if (dice.percent(25)) scenario.disk.read = draw_latency(plan, 20, dice);
     const std::vector<CrashModel> models = all_crash_models();
-    scenario.crash_model = dice.pick(models);
+    // Only a model that tears and mixes leaves a batch with a hole in its middle.
+    scenario.crash_model =
+        dice.percent(30) ? CrashModel{Unsynced::mixed, Unsynced::mixed, 512} : dice.pick(models);
 }
 
 // Allows everything to everybody, so that only the ACLs of steps and faults deny anything.

@@ -47,6 +47,8 @@ public:
         load.every = dice_.between(plan_.gap, plan_.gap * 2) *
                      std::min<std::int64_t>(std::ssize(setup_.topics), 2);
         load.size_bytes = dice_.magnitude(16, dice_.percent(97) ? 1'024 : 60'000);
+        if (setup_.crash_model.sector_bytes == 512 && dice_.percent(50))
+            load.size_bytes = dice_.between(1'024, 2'048);  // a batch then has several sectors
         load.acks =
             dice_.percent(80) ? Acks::all : dice_.pick({Acks::leader, Acks::leader, Acks::none});
         load.is_idempotent = load.acks == Acks::all && dice_.percent(75);
@@ -138,7 +140,8 @@ public:
         for (const TuningOption& option : tuning_options()) {
             const bool is_of_versions = option.key == "versions";
             if (is_of_versions && !plan_.has(Feature::old_clients)) continue;
-            if (dice_.percent(is_of_versions ? 60 : share))
+            const std::size_t usual = option.count == &Tuning::decoy_weight ? share + 15 : share;
+            if (dice_.percent(is_of_versions ? 60 : usual))
                 draw_tuning(option, load, [this] { return dice_.next(); });
         }
         // The records of a burst share few batches, so the budget allows more of them.

@@ -197,6 +197,8 @@ void draw_further_settings(const Plan& plan, Dice& dice, const Scenario& setup, 
             settings::max_message_bytes.key,
             std::to_string(dice.magnitude(200, 1'600)));
     if (dice.percent(25)) TopicTuner(plan, dice, setup, topic).draw(settings::segment_ms.key);
+    if (!plan.has_safe_defaults && dice.percent(20))
+        TopicTuner(plan, dice, setup, topic).draw(settings::flush_ms.key);
 }
 
 }  // namespace

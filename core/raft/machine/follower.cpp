@@ -27,8 +27,12 @@ void Stepper::handle_response(const Outstanding& sent, const FetchResponse& resp
     // A leader that has resigned never leads this epoch again, and notifies only the voters. If it
     // has left the quorum, it does not hear of its successor either. A ZooKeeper server that went
     // on waiting for it would keep its clients without renewing their sessions.
-    if (response.error == WireError::not_leader_or_follower && !state_.is_voter())
+    if (response.error == WireError::not_leader_or_follower && !state_.is_voter()) {
         state_.is_leader_gone = true;
+        // If that leader was emptied, it may owe a record that only this removed voter has. The
+        // others go on naming it as the leader, so await_leader_after_removal() would never stand.
+        if (may_finish_removal()) return become_prospective();
+    }
     // With an error, or from another epoch, the response shows neither that the logs were compared
     // nor that the leader still leads, so it does not postpone the election either.
     if (response.error != WireError::none || response.view.epoch != state_.epoch) {

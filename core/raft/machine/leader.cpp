@@ -318,6 +318,22 @@ void Stepper::append_leader_change(std::vector<NodeId> granting) {
     append({state_.log_end, state_.log_end + count, state_.epoch, std::move(change)});
 }
 
+// Returns how far the other one of two voters has fetched, while this leader is adding a third.
+// Suppose that A adds C to {A, B}, commits x with C alone, and is emptied. It would ask only B,
+// which knows neither x nor C, and help to elect it (inquiry.hpp). In a larger quorum, each
+// majority has a former voter besides the leader.
+std::optional<Offset> Stepper::end_of_former_partner() const {
+    const std::vector<VotersAt>& history = state_.voter_history;
+    if (history.size() < 2 || state_.voters().size() != 3 ||
+        history.back().offset < std::max(state_.leading.epoch_start, state_.high_watermark))
+        return std::nullopt;
+    const VoterSet& former = history[history.size() - 2].voters;
+    for (const Progress& voter : state_.leading.voters) {
+        if (former.size() == 2 && former.find(voter.key.id) != nullptr) return voter.end;
+    }
+    return std::nullopt;
+}
+
 void Stepper::advance_high_watermark() {
     if (!is_leader()) return;
     // Suppose that A removes B, commits x alone, and loses power before the removal is durable. If
@@ -334,7 +350,9 @@ void Stepper::advance_high_watermark() {
     // leader that is removing itself does not count at all: the next election does not ask it. The
     // property `quorum-backed` checks it.
     if (state_.is_voter()) ends.push_back(state_.synced_end);
-    const Offset end = std::min(majority_end(std::move(ends)), state_.log_end);
+    const Offset end = std::min({majority_end(std::move(ends)),
+                                 state_.log_end,
+                                 end_of_former_partner().value_or(state_.log_end)});
     // A majority is not enough for a record of an earlier epoch (Raft paper, figure 8). Suppose
     // that, of five voters, A and B have x from epoch 1, and E has y from epoch 2 at the same
     // offset. A leads epoch 3 and copies x to C, so a majority has x. If A committed x and crashed,

@@ -32,6 +32,24 @@ bool can_be_short(const TrackedPartition& partition, NodeId node, LossReason rea
            (own != partition.replicas.end() && own->second.flush_messages > 1);
 }
 
+// True if the replica has records that no other one has. Its node cannot tell whether they were
+// acknowledged, so after their loss it waits for an operator.
+bool has_only_copy(const TrackedPartition& partition, NodeId node) {
+    const auto own = partition.replicas.find(node);
+    if (own == partition.replicas.end()) return false;
+    return std::ranges::none_of(partition.replicas, [&](const auto& other) {
+        return other.first != node && other.second.log.end >= own->second.log.end;
+    });
+}
+
+// A node writes the copy of a small file only when it has read that file.
+bool lacks_its_copy(const DiskImage& disk, const std::string& path) {
+    const FileKind* const kind = kind_of_file(disk, path);
+    return kind != nullptr && kind->place == FilePlace::log_directory &&
+           kind->use == FileUse::state && !path.ends_with(".checked") &&
+           !disk.find(path + ".checked");
+}
+
 }  // namespace
 
 void PromiseModel::make_wild(LossReason reason) {
@@ -142,7 +160,11 @@ bool PromiseModel::admits(const FaultKind& kind,
     };
     if (guards_all && reason && !spares_synced_data(reason)) {
         const std::vector<NodeId>* const voters = voters_with(node);
-        if (reason == LossReason::clone ||
+        const auto hit = log && kind.is_damage() ? partitions_.find(*log) : partitions_.end();
+        if (hit != partitions_.end() && log->topic != metadata_topic &&
+            has_only_copy(hit->second, node))
+            return false;
+        if (reason == LossReason::clone || (kind.is_damage() && lacks_its_copy(disk, path)) ||
             (kind.is_damage() && has_open_wound(disk, [](const std::string&) { return true; })) ||
             (voters != nullptr && reaches({std::string(metadata_topic), PartitionIndex(0)}) &&
              (deceives_voter(*reason) || is_quorum_exposed(*voters, node))))

@@ -98,6 +98,12 @@ void ZooKeeperChecks::list_chores(std::vector<Chore>& into) {
         trees_.mode().list_chores(into);
         list_mode_chores(cluster_, member.tree(), into);
     }
+    for (const auto& [id, connection] : member.state().connections) {
+        if (connection.stage == zookeeper::ClientConnection::Stage::open &&
+            !member.state().by_session.contains({connection.session, id}))
+            into.push_back(
+                {&property::state_expires, "the ensemble keeps a closed connection", {}});
+    }
     const Instant now = cluster_.world().now();
     const std::int64_t now_ms = wall_ms(now) + clocks_.error_of(*leader, now).milliseconds();
     const auto list = [&](std::string_view path, const zookeeper::Znode& znode) {

@@ -1,6 +1,7 @@
 // One step of a Partition machine, and its effects on the simulated log and clients.
 
 #include "core/base/overloaded.hpp"
+#include "core/storage/recovery/kept_epochs.hpp"
 #include "sim/direct/partitions/world.hpp"
 
 #include <utility>
@@ -63,7 +64,10 @@ void World::change_log(const Place& place, const Effects& effects, const Event& 
     if (effects.sync) replica.syncing = log.end;
     if (effects.advance_log_start) {
         log.start_at(*effects.advance_log_start);
-        replica.epochs.truncate_from_start(log.start);
+        replica.epochs.truncate_from_start(
+            storage::start_of_kept_epochs(controller_.latest().topic->id,
+                                          log.start,
+                                          replica.synced));
     }
 }
 

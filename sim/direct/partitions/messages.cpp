@@ -230,7 +230,7 @@ void World::open(const Place& place) {
                                                    .log_end = log.end,
                                                    .synced_end = replica.synced,
                                                    .high_watermark = replica.checkpoint,
-                                                   .epochs = replica.epochs,
+                                                   .epochs = replica.epochs_of_log(),
                                                    .producers = fold(log, place.index)},
                             replication::PartitionConfig{
                                 .min_insync_replicas = options_.min_isr,

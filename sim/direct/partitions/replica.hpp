@@ -63,6 +63,13 @@ struct Replica {
 
     const replication::State& state() const { return machine->state(); }
 
+    // `epochs` can begin before the log; see storage::start_of_kept_epochs().
+    log::EpochCache epochs_of_log() const {
+        log::EpochCache own = epochs;
+        own.truncate_from_start(log.start);
+        return own;
+    }
+
     bool leads() const {
         return machine.has_value() && machine->state().role == replication::Role::leader;
     }

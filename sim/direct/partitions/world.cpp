@@ -233,7 +233,11 @@ void World::truncate(const Place& place) {
     replica.written = to;
     replica.synced = to;
     replica.checkpoint = std::min(replica.checkpoint, to);
-    step(place, replication::Truncated{log.start, log.end, replica.epochs, fold(log, place.index)});
+    step(place,
+         replication::Truncated{log.start,
+                                log.end,
+                                replica.epochs_of_log(),
+                                fold(log, place.index)});
     check_candidates(place.index, Offset(0));
     const auto role = std::exchange(replica.due_role, std::monostate());
     if (const auto* lead = std::get_if<replication::Lead>(&role)) step(place, *lead);

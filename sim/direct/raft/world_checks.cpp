@@ -21,7 +21,10 @@ bool holds_durably(const NodeDisk& disk, Offset end, std::uint64_t chain) {
 // This is called when a vote or a vote request leaves the node.
 void World::check_vote(const Node& node, LeaderEpoch epoch, NodeId candidate) {
     note(property::vote_once, votes_.see_vote(node.id, epoch, candidate));
-    note(property::vote_once, sent_votes_.see_vote(node.id, epoch, candidate));
+    // A vote for itself counts only in the process that has cast it, so an emptied node may forget
+    // it.
+    if (candidate != node.id)
+        note(property::vote_once, sent_votes_.see_vote(node.id, epoch, candidate));
     const raft::QuorumState& durable = node.disk.durable_quorum();
     note(property::vote_durable,
          vote_durable(node.id, {epoch, candidate}, {durable.epoch, durable.voted.id}));
@@ -97,6 +100,16 @@ ConfigHolder World::holder(const Node& node) const {
         holder.last_epoch = log.back().epoch;
     } else if (!node.snapshots.empty()) {
         holder.last_epoch = node.snapshots.back().id.epoch;
+    }
+    // An emptied voter votes as if it still had the records that the others can show, and does not
+    // stand.
+    const std::span<const LoggedBatch> lost = node.lost_disk.log();
+    if (node.lost_directory == node.key.directory && !lost.empty() &&
+        std::pair(lost.back().epoch, lost.back().end) >
+            std::pair(holder.last_epoch, holder.log_end)) {
+        holder.last_epoch = lost.back().epoch;
+        holder.log_end = lost.back().end;
+        return holder;
     }
     if (node.is_up()) {
         holder.epoch = node.state().epoch;

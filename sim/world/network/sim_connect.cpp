@@ -305,9 +305,7 @@ void SimNetwork::arrive_connect(std::uint64_t id) {
     } else if (listener->backlog.size() >= config_.backlog_max) {
         retry_connect(*attempt);
     } else {
-        attempt->joint = join(*attempt, *listener);
-        answer_connect(id, std::nullopt);
-        plan_accept(*listener);
+        answer_connect(id, std::nullopt, listener);
     }
 }
 
@@ -334,25 +332,28 @@ std::uint64_t SimNetwork::join(Attempt& attempt, ListenerState& listener) {
     return id;
 }
 
-// Sends the answer of the other machine back.
-void SimNetwork::answer_connect(std::uint64_t id, std::optional<IoError> refusal) {
+// Sends the answer of the other machine back. If it is lost, the handshake stays incomplete, so the
+// listener gets no connection.
+void SimNetwork::answer_connect(std::uint64_t id,
+                                std::optional<IoError> refusal,
+                                ListenerState* listener) {
     Attempt* const attempt = find_attempt(id);
     const Fate fate =
         fate_of(connect_packet(attempt->to, attempt->owner.node, attempt->endpoint.port));
     attempt->is_held = fate.is_held;
-    if (fate.is_held) return;
-    if (fate.is_lost) {
-        retry_connect(*attempt);
-        return;
+    if (fate.is_lost && !fate.is_held) return retry_connect(*attempt);
+    if (listener != nullptr) attempt->joint = join(*attempt, *listener);
+    if (!fate.is_held) {
+        runtime::MessageTag answer;
+        answer.is_response = true;
+        const Duration latency = latency_of(attempt->to, attempt->owner.node, answer);
+        const Instant arrival = engine_.now() + latency + fate.delay;
+        if (Joint* const joint = find(attempt->joint)) joint->pipes[1].last_arrival = arrival;
+        engine_.plan(arrival, attempt->lane, Owner{}, [this, id, refusal = std::move(refusal)] {
+            finish_connect(id, refusal);
+        });
     }
-    runtime::MessageTag answer;
-    answer.is_response = true;
-    const Duration latency = latency_of(attempt->to, attempt->owner.node, answer);
-    const Instant arrival = engine_.now() + latency + fate.delay;
-    if (Joint* const joint = find(attempt->joint)) joint->pipes[1].last_arrival = arrival;
-    engine_.plan(arrival, attempt->lane, Owner{}, [this, id, refusal = std::move(refusal)] {
-        finish_connect(id, refusal);
-    });
+    if (listener != nullptr) plan_accept(*listener);
 }
 
 void SimNetwork::finish_connect(std::uint64_t id, std::optional<IoError> refusal) {

@@ -214,7 +214,9 @@ private:
     void try_connect(std::uint64_t attempt);
     void retry_connect(Attempt& attempt);
     void arrive_connect(std::uint64_t attempt);
-    void answer_connect(std::uint64_t attempt, std::optional<IoError> refusal);
+    void answer_connect(std::uint64_t attempt,
+                        std::optional<IoError> refusal,
+                        ListenerState* listener = nullptr);
     void finish_connect(std::uint64_t attempt, std::optional<IoError> refusal);
     ListenerState* choose_listener(NodeId node, std::uint16_t port);
     std::uint64_t join(Attempt& attempt, ListenerState& listener);

@@ -203,6 +203,24 @@ TEST(RaftTest, AnObserverThatHasCaughtUpCanBecomeAVoter) {
     EXPECT_TRUE(lab.state(4).is_voter());
 }
 
+TEST(RaftTest, TwoVotersCommitNothingWithAThirdUntilBothHaveItsAddition) {
+    RaftLab lab(2, 3);
+    lab.run(long_enough);
+    const std::int32_t leader = lab.leader();
+    const Offset committed = lab.state(leader).high_watermark;
+    lab.node(3 - leader).is_cut = true;
+
+    lab.send_request(leader, AddVoterRequest{voter(3), Duration::seconds(5), true});
+    lab.propose(leader);
+    lab.run(Duration::seconds(1));
+
+    ASSERT_TRUE(lab.state(3).is_voter());
+    EXPECT_EQ(lab.state(leader).high_watermark, committed);
+    lab.node(3 - leader).is_cut = false;
+    lab.run(long_enough);
+    EXPECT_GT(lab.state(lab.leader()).high_watermark, committed);
+}
+
 TEST(RaftTest, ALeaderThatRemovesItselfResignsWhenTheRemovalIsCommitted) {
     RaftLab lab(3);
     lab.run(long_enough);
@@ -230,7 +248,8 @@ TEST(RaftTest, ALeaderThatRemovesItselfReportsNoLogToAnEmptiedVoter) {
                                .last_fetched_epoch = LeaderEpoch(0),
                                .max_wait = Duration()};
 
-    const Effects effects = lab.node(first).raft->step(lab.now(), Received{RequestToken(1), inquiry});
+    const Effects effects =
+        lab.node(first).raft->step(lab.now(), Received{RequestToken(1), inquiry});
 
     ASSERT_EQ(effects.reply.size(), 1U);
     EXPECT_FALSE(std::get<FetchResponse>(std::get<Response>(effects.reply[0].answer)).report);

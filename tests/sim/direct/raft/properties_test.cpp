@@ -40,6 +40,24 @@ TEST(PropertiesTest, ANewVoterHasARecordOfTheEpoch) {
     EXPECT_LE(first_seed("kraft-no-flush", property::voter_caught_up), 3'000U);
 }
 
+// Voter 1 alone has the last record of the leader that has removed it, and that leader is emptied.
+TEST(PropertiesTest, ARemovedFollowerStandsIfAnEmptiedVoterOwesItsLog) {
+    const auto script = direct::parse_script<Model>(
+        "nodes 3 0 0\nkraft 1\nseed 74010\nfast 50\nlatency 12000000\nsync-time 2000000\n"
+        "joins 0\nasks 0\nchunks 149\ntick 2\ndeliver 2>3 vote\ndeliver 3>2 vote-answer\n"
+        "sync 2\ndeliver 2>1 vote\ndeliver 2>1 vote\nsync 1\ndeliver 1>2 vote-answer#2\nsync 2\n"
+        "deliver 2>3 begin\ndeliver 2>1 begin\nsync 3\ndeliver 3>2 fetch\ndeliver 2>3 fetch-"
+        "answer\nsync 3\ndeliver 3>2 fetch\ndeliver 2>3 fetch-answer\ndeliver 3>2 fetch\n"
+        "remove-voter 2 1\nread 2\nsync 1\ndeliver 1>2 fetch\ncrash 2\nempty 2\nsettle 60000",
+        "removed-follower");
+    ASSERT_TRUE(script);
+
+    const auto outcome = direct::replay(*script);
+
+    EXPECT_EQ(outcome.script.commands.size(), script->commands.size());
+    EXPECT_FALSE(outcome.finding) << outcome.finding->text;
+}
+
 TEST(PropertiesTest, ARemovedLeaderResignsWhenTheRemovalIsCommitted) {
     EXPECT_FALSE(removed_leader_resigns(NodeId(1), Offset(10), Offset(10)));
     EXPECT_TRUE(removed_leader_resigns(NodeId(1), Offset(10), Offset(11)));
