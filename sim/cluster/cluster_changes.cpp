@@ -80,6 +80,10 @@ std::size_t ScenarioCluster::open_change_count() {
            client.errands().open_count();
 }
 
+bool ScenarioCluster::has_operator_requests() {
+    return world_.find_node("operator") && operator_client().has_requests();
+}
+
 bool ScenarioCluster::is_changing(const std::string& topic) {
     if (!world_.find_node("operator")) return false;
     OperatorProgram& client = operator_client();

@@ -152,6 +152,7 @@ public:
 
     // The changes that the cluster has not completed yet.
     std::size_t open_change_count();
+    bool has_operator_requests();  // these are sent only once, and are not among the open changes
     bool is_changing(const std::string& topic);
     std::string oldest_change_text();
 

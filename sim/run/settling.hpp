@@ -83,6 +83,7 @@ private:
     void audit();
     void wait_for_chores();
 
+    static bool awaits_acknowledgements(const LoadSpec& load);
     bool are_chores_owed() const;
     const LoadSpec* waiting_load() const;
     bool are_repairs_done() const;

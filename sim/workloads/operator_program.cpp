@@ -36,7 +36,9 @@ void OperatorProgram::configure(const SetTopicStep& step) {
     std::map<std::string, std::optional<std::string>> changes;
     for (const auto& [key, value] : step.configs)
         changes[key] = value;
+    ++request_count_;
     admin_.alter_configs({.name = step.topic}, changes, gate_.wrap([this, step](const auto& set) {
+        --request_count_;
         this->report("set " + step.topic, set);
     }));
 }
@@ -47,6 +49,7 @@ void OperatorProgram::reassign(const std::string& partition, std::vector<NodeId>
         static_cast<std::int32_t>(*parse_number<std::int64_t>(partition.substr(dash + 1)));
     const client::TopicPartition moved{partition.substr(0, dash), PartitionIndex(index)};
     auto answered = [this, moved](Expected<client::PartitionResults, client::ClientError> results) {
+        --request_count_;
         const client::PartitionResult result =
             results ? (*results)[moved] : client::PartitionResult();
         if (result.error == protocol::WireError::none)
@@ -56,6 +59,7 @@ void OperatorProgram::reassign(const std::string& partition, std::vector<NodeId>
                    "operator",
                    "reassign " + moved.text() + ": " + result.message);
     };
+    ++request_count_;
     replicas_.reassign({{moved, std::move(brokers)}}, gate_.wrap(std::move(answered)));
 }
 

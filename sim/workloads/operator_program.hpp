@@ -50,6 +50,9 @@ public:
     // Begins to move a partition, "orders-0", to these brokers.
     void reassign(const std::string& partition, std::vector<NodeId> brokers);
 
+    // True while configure() or reassign() has had no response.
+    bool has_requests() const { return request_count_ > 0; }
+
     // Changes are made in the order of the calls. Each is repeated until it succeeds.
     void change_acl(const AclStep& step);
 
@@ -68,6 +71,7 @@ private:
     AdminQueue errands_;
     StageReporter reporter_;
     std::deque<AclStep> acl_changes_;
+    std::int64_t request_count_ = 0;
     runtime::Timer retry_;
     runtime::Gate gate_;
 };
