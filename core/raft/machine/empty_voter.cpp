@@ -18,7 +18,7 @@ namespace glasslog::raft {
 //
 // A leader that removes itself answers only when it has resigned. Suppose that A leaves {A, B, C},
 // and alone has a later record, which the emptied B takes as its debt. A then commits the removal,
-// and stands no more. B would refuse C for ever, because C cannot get that record.
+// and no longer stands. B would refuse C for ever, because C cannot get that record.
 void Stepper::send_report(RequestToken token, const FetchRequest& request) {
     if (is_leader() && !state_.is_voter())
         return reply(token, FetchResponse{.error = WireError::broker_not_available});

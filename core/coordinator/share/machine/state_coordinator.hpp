@@ -101,8 +101,9 @@ public:
 
     struct State {
         std::map<ShareKey, Stored> states;
-        std::map<ShareKey, Removal> removals;  // of the last minutes, for keys without a state
-        std::int64_t memory_bytes = 0;         // an estimate
+        std::map<ShareKey, Removal>
+            removals;                   // These keys have lost their state in the last minutes.
+        std::int64_t memory_bytes = 0;  // an estimate
     };
 
     struct Limits {
