@@ -88,9 +88,10 @@ void draw_hardware(const Plan& plan, Dice& dice, Scenario& scenario) {
     if (dice.percent(25)) scenario.disk.append = draw_latency(plan, 20, dice);
     if (dice.percent(25)) scenario.disk.read = draw_latency(plan, 20, dice);
     const std::vector<CrashModel> models = all_crash_models();
-    // Only a model that tears and mixes leaves a batch with a hole in its middle.
-    scenario.crash_model =
-        dice.percent(30) ? CrashModel{Unsynced::mixed, Unsynced::mixed, 512} : dice.pick(models);
+    // Only the loss of single sectors leaves a batch with a hole in its middle.
+    scenario.crash_model = dice.percent(30)
+                               ? CrashModel{Unsynced::subset_lost, Unsynced::mixed, 512}
+                               : dice.pick(models);
 }
 
 // Allows everything to everybody, so that only the ACLs of steps and faults deny anything.
