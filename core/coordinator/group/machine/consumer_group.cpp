@@ -13,8 +13,7 @@
 //   (reconcile, check_release, on_consumer_timer).
 // - A partition is assigned only while nobody else owns it (reconcile, check_handover).
 // - A heartbeat from an epoch before the request to revoke, or from a connection that its member
-// has
-//   given up, confirms nothing (check_member_epoch, note_connection).
+//   has given up, confirms nothing (check_member_epoch, note_connection).
 // - A heartbeat replaces a static member only after that has announced its restart (admit). The
 //   classic protocol has no such announcement, and only fences the old process (check_identity).
 //

@@ -28,7 +28,7 @@ const metadata::Topic* find_requested(const Step& step, const Topic& topic) {
 // False if the topic was deleted, even if a new one has its name. With the old offset of 500, the
 // group would skip the first 500 records of the new topic. A timer deletes such offsets, but a
 // fetch can come first, so it compares the ids too; the test `ANewTopicWithTheSameNameHasNoOffsets`
-// checks both. Records that Kafka has written may have no topic id.
+// checks both. Records that Kafka or release 1.0 has written may have no topic id.
 bool belongs_to(const CommittedOffset& offset, const metadata::Topic* topic) {
     return topic != nullptr && (offset.topic_id.is_zero() || offset.topic_id == topic->id);
 }
