@@ -185,21 +185,42 @@ void Stepper::park_fetch(ParkedFetch fetch) {
     serve_parked_fetches();
 }
 
+Offset Stepper::end_to_send(const ParkedFetch& fetch) const {
+    // The only voter sends no records before they are durable. It needs no vote request to win, so
+    // it leads before its new epoch is saved. Suppose that it sent x at offset 9 in epoch 3, and
+    // lost power before the sync. It would restart in epoch 2, lead epoch 3 again, and write y at
+    // offset 9; an observer with x would pass for one with y forever. The sync that covers the
+    // records also covers the epoch. The property `lone-voter-durable` checks it.
+    if (state_.voters().size() == 1 && state_.is_voter()) return state_.synced_end;
+    // A third voter gets its addition only after both others. Suppose that A adds C to {A, B},
+    // commits x with C alone, and is emptied. It would ask only B, which knows neither x nor C, and
+    // help to elect it (inquiry.hpp). A later leader may not know what is committed, but C's log
+    // tells it. In a larger quorum, each majority has two former voters.
+    const std::vector<VotersAt>& history = state_.voter_history;
+    if (history.size() < 2 || state_.voters().size() != 3) return state_.log_end;
+    const VoterSet& former = history[history.size() - 2].voters;
+    const Offset addition = history.back().offset;
+    const auto is_added = [&](NodeId id) {
+        return former.size() == 2 && former.find(id) == nullptr &&
+               state_.voters().find(id) != nullptr;
+    };
+    if (!is_added(fetch.replica.id) || addition < std::max(fetch.offset, state_.high_watermark))
+        return state_.log_end;
+    const bool have_both = state_.synced_end > addition &&
+                           std::ranges::all_of(state_.leading.voters, [&](const Progress& one) {
+                               return one.end > addition || is_added(one.key.id);
+                           });
+    return have_both ? state_.log_end : addition;
+}
+
 void Stepper::serve_parked_fetches() {
     if (state_.leading.fetches.empty()) return;
     const FetchResponse head = new_fetch_response();
     CHECK(options_.rules.commit != CommitRule::own_epoch || head.high_watermark == no_offset ||
               head.high_watermark > state_.leading.epoch_start,
           "an announced high watermark covers the commits of earlier leaders");
-    // The only voter sends no records before they are durable. It needs no vote request to win, so
-    // it leads before its new epoch is saved. Suppose that it sent x at offset 9 in epoch 3, and
-    // lost power before the sync. It would restart in epoch 2, lead epoch 3 again, and write y at
-    // offset 9; an observer with x would pass for one with y forever. The sync that covers the
-    // records also covers the epoch. The property `lone-voter-durable` checks it.
-    const bool is_alone = state_.voters().size() == 1 && state_.is_voter();
-    const Offset end = is_alone ? state_.synced_end : state_.log_end;
     std::erase_if(state_.leading.fetches, [&](const ParkedFetch& fetch) {
-        if (fetch.offset < end) {
+        if (const Offset end = end_to_send(fetch); fetch.offset < end) {
             effects_.reply_from_log.push_back({fetch.token, fetch.offset, end, head});
             return true;
         }
@@ -318,22 +339,6 @@ void Stepper::append_leader_change(std::vector<NodeId> granting) {
     append({state_.log_end, state_.log_end + count, state_.epoch, std::move(change)});
 }
 
-// Returns how far the other one of two voters has fetched, while this leader is adding a third.
-// Suppose that A adds C to {A, B}, commits x with C alone, and is emptied. It would ask only B,
-// which knows neither x nor C, and help to elect it (inquiry.hpp). In a larger quorum, each
-// majority has a former voter besides the leader.
-std::optional<Offset> Stepper::end_of_former_partner() const {
-    const std::vector<VotersAt>& history = state_.voter_history;
-    if (history.size() < 2 || state_.voters().size() != 3 ||
-        history.back().offset < std::max(state_.leading.epoch_start, state_.high_watermark))
-        return std::nullopt;
-    const VoterSet& former = history[history.size() - 2].voters;
-    for (const Progress& voter : state_.leading.voters) {
-        if (former.size() == 2 && former.find(voter.key.id) != nullptr) return voter.end;
-    }
-    return std::nullopt;
-}
-
 void Stepper::advance_high_watermark() {
     if (!is_leader()) return;
     // Suppose that A removes B, commits x alone, and loses power before the removal is durable. If
@@ -350,9 +355,7 @@ void Stepper::advance_high_watermark() {
     // leader that is removing itself does not count at all: the next election does not ask it. The
     // property `quorum-backed` checks it.
     if (state_.is_voter()) ends.push_back(state_.synced_end);
-    const Offset end = std::min({majority_end(std::move(ends)),
-                                 state_.log_end,
-                                 end_of_former_partner().value_or(state_.log_end)});
+    const Offset end = std::min(majority_end(std::move(ends)), state_.log_end);
     // A majority is not enough for a record of an earlier epoch (Raft paper, figure 8). Suppose
     // that, of five voters, A and B have x from epoch 1, and E has y from epoch 2 at the same
     // offset. A leads epoch 3 and copies x to C, so a majority has x. If A committed x and crashed,

@@ -111,7 +111,7 @@ private:
     WireError fetch_error(const FetchRequest& request) const;
     std::optional<log::EpochEnd> divergence(const FetchRequest& request) const;
     bool needs_snapshot(const FetchRequest& request) const;
-    std::optional<Offset> end_of_former_partner() const;
+    Offset end_to_send(const ParkedFetch& fetch) const;
     Progress* record_fetch(const FetchRequest& request);
     void drop_expired_observers();
     void renew_quorum_deadline();

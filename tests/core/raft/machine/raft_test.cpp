@@ -206,19 +206,41 @@ TEST(RaftTest, AnObserverThatHasCaughtUpCanBecomeAVoter) {
 TEST(RaftTest, TwoVotersCommitNothingWithAThirdUntilBothHaveItsAddition) {
     RaftLab lab(2, 3);
     lab.run(long_enough);
-    const std::int32_t leader = lab.leader();
-    const Offset committed = lab.state(leader).high_watermark;
-    lab.node(3 - leader).is_cut = true;
+    const std::int32_t first = lab.leader();
+    const Offset committed = lab.state(first).high_watermark;
+    lab.node(3 - first).is_cut = true;
 
-    lab.send_request(leader, AddVoterRequest{voter(3), Duration::seconds(5), true});
-    lab.propose(leader);
+    lab.send_request(first, AddVoterRequest{voter(3), Duration::seconds(5), true});
+    lab.propose(first);
     lab.run(Duration::seconds(1));
+    ASSERT_EQ(lab.state(first).voters().size(), 3U);
+    EXPECT_EQ(lab.state(first).high_watermark, committed);
 
-    ASSERT_TRUE(lab.state(3).is_voter());
-    EXPECT_EQ(lab.state(leader).high_watermark, committed);
-    lab.node(3 - leader).is_cut = false;
+    lab.crash(first);
+    lab.restart(first);
+    lab.run(long_enough);
+    ASSERT_NE(lab.leader(), 0);
+    EXPECT_LE(lab.state(lab.leader()).high_watermark, committed);
+
+    lab.node(3 - first).is_cut = false;
     lab.run(long_enough);
     EXPECT_GT(lab.state(lab.leader()).high_watermark, committed);
+}
+
+TEST(RaftTest, AThirdVoterThatHasItsAdditionNeedsOnlyOneOfTheOthers) {
+    RaftLab lab(2, 3);
+    lab.run(long_enough);
+    lab.send_request(lab.leader(), AddVoterRequest{voter(3), Duration::seconds(5), true});
+    lab.run(long_enough);
+    const Offset committed = lab.state(3).high_watermark;
+
+    for (const std::int32_t id : {1, 2, 3})
+        lab.crash(id);
+    lab.restart(1);
+    lab.restart(3);
+    lab.run(long_enough);
+
+    EXPECT_GT(lab.state(3).high_watermark, committed);
 }
 
 TEST(RaftTest, ALeaderThatRemovesItselfResignsWhenTheRemovalIsCommitted) {
