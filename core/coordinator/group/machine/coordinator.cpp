@@ -214,22 +214,26 @@ Status check_identity(const Group& group, const Identity& who) {
 // without a new epoch. If the old heartbeat arrived after the target has moved that partition, B
 // would get it while A reads it. A delayed leave does the same to a member that has joined again.
 // Heartbeats have no sequence number, but a client sends them on one connection at a time, so the
-// order of the connections stands in for it. The test `AHeartbeatOnAFormerConnectionIsRefused`
-// checks it.
+// order of the connections stands in for it. The log does not have that order, so a connection from
+// before the load shows that it is in use by repeating its heartbeat. The tests
+// `AHeartbeatOnAFormerConnectionIsRefused` and `AConnectionFromBeforeTheLoadMustRepeatItsHeartbeat`
+// check it.
 Status note_connection(Step& step, const std::string& member_id) {
     const StoredGroup& stored = step.group.stored;
     std::map<std::string, Instant>& connections = step.group.connections;
-    if (connections.size() > 2 * (stored.members.size() + stored.streams.members.size())) {
-        std::erase_if(connections, [&](const auto& one) {
-            return !stored.members.contains(one.first) &&
-                   !stored.streams.members.contains(one.first);
-        });
-    }
+    const auto is_member = [&](const std::string& id) {
+        return stored.members.contains(id) || stored.streams.members.contains(id);
+    };
+    if (connections.size() > 2 * (stored.members.size() + stored.streams.members.size()))
+        std::erase_if(connections, [&](const auto& one) { return !is_member(one.first); });
+    const Instant own = step.client.connected_at;
     Instant& newest = connections[member_id];
-    newest = std::max(newest, step.client.connected_at);
-    if (newest == step.client.connected_at) return {};
-    return fail(WireError::not_coordinator,
-                "The member has sent a heartbeat on a newer connection.");
+    if (own < newest)
+        return fail(WireError::not_coordinator,
+                    "The member has sent a heartbeat on a newer connection.");
+    if (std::exchange(newest, own) < own && own < step.group.loaded_at && is_member(member_id))
+        return fail(WireError::coordinator_load_in_progress, "The group has just been loaded.");
+    return {};
 }
 
 // ------------------------------------------------------------------------------------- Coordinator
@@ -244,6 +248,7 @@ Outcome Coordinator::load(const std::string& id, StoredGroup stored, const Conte
 
     Step step = begin_step(id, context);
     step.group.stored = std::move(stored);
+    step.group.loaded_at = context.now;
     resume(step);
     const ClassicGroup& classic = step.group.classic;
     // Only the leader notices new partitions and assigns them, so a group must not stay without

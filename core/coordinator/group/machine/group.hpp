@@ -161,6 +161,7 @@ struct Group {
 
     // By member id, the Client::connected_at of the newest connection with a heartbeat.
     std::map<std::string, Instant> connections;
+    Instant loaded_at;  // zero if this coordinator has created the group
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }
 

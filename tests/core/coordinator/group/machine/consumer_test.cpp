@@ -72,6 +72,29 @@ TEST_F(ConsumerGroupTest, AHeartbeatOnAFormerConnectionIsRefused) {
     EXPECT_EQ(assigned(lab.beat(owning_beat("b", 4, all))).size(), 2U);
 }
 
+TEST_F(ConsumerGroupTest, AConnectionFromBeforeTheLoadMustRepeatItsHeartbeat) {
+    lab.use_connection(1);
+    lab.beat(joining_beat("a"));
+    const Beat delayed = owning_beat("b", lab.beat(joining_beat("b")).member_epoch, {});
+    lab.use_connection(3);
+    lab.beat(owning_beat("a", -1, {}));
+    const Partitions all = assigned(lab.beat(delayed));
+    lab.beat(joining_beat("c"));
+    lab.run_for(Duration::seconds(4));
+    lab.fail_over();
+
+    for (const std::int64_t abandoned : {1, 2}) {
+        lab.use_connection(abandoned);
+        EXPECT_EQ(lab.error_of(delayed), WireError::coordinator_load_in_progress);
+    }
+
+    lab.use_connection(4);
+    EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
+    lab.use_connection(3);
+    EXPECT_EQ(lab.error_of(owning_beat("b", 4, all)), WireError::coordinator_load_in_progress);
+    EXPECT_EQ(assigned(lab.beat(owning_beat("b", 4, all))).size(), 2U);
+}
+
 TEST_F(ConsumerGroupTest, AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen) {
     lab.beat(joining_beat("a"));
     lab.beat(joining_beat("b"));

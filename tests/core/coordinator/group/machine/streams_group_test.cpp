@@ -93,6 +93,18 @@ TEST_F(StreamsGroupTest, InternalTopicsGetTheSizeOfTheSourceBeforeThem) {
     EXPECT_EQ(lab.group_state(), "NotReady");
 }
 
+TEST_F(StreamsGroupTest, AHeartbeatOnAFormerConnectionIsRefused) {
+    Instance member{"a", "p"};
+    lab.use_connection(1);
+    step(member);
+
+    lab.use_connection(0);
+    const WireError error = lab.error_of(StreamsBeat{.member_id = "a", .member_epoch = -1});
+
+    EXPECT_EQ(error, WireError::not_coordinator);
+    EXPECT_TRUE(lab.group().stored.streams.members.contains("a"));
+}
+
 TEST_F(StreamsGroupTest, DoesNotCreateTopicsForAnEnormousTopology) {
     topology.subtopologies[1].repartition_source_topics[0].partitions = INT32_MAX;
 
