@@ -634,7 +634,10 @@ private:
         disks_->serve(*channel_, epoch);
         for (std::size_t i = 0; i < table_.reactors.size(); ++i) {
             const ReactorId id(static_cast<std::int32_t>(i));
-            reactor0().tell(id, [](Reactor& there) { there.become_ready(); });
+            reactor0().tell(id, [this](Reactor& there) {
+                outages_->renew_lease(there);
+                there.become_ready();
+            });
             subscribe(id, [this, id](metadata::ImagePtr image) {
                 const bool is_tended = id == first_reactor && !is_stopping_;
                 if (is_tended) apply_delete_delay(*image);

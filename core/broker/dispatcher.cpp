@@ -129,6 +129,8 @@ void dispatch(Reactor& reactor, const rpc::ConnectionFacts& from, rpc::Request r
     // Such a node stops, but it takes time to move its leaders.
     if (would_ignore_acls(reactor.config(), reactor.image()))
         return reject(reactor, from, std::move(request), "ACLs need authorizer.class.name");
+    if (!reactor.has_lease())
+        return reject(reactor, from, std::move(request), "reactor 0 does not respond");
     const ApiKey key = request.header.request_api_key;
     if (!is_served(reactor.config(), key, request.header.request_api_version)) {
         if (key != protocol::ApiVersionsRequest::key) {

@@ -218,6 +218,12 @@ public:
 
     bool is_stopping() const { return is_stopping_; }
 
+    // Reactor 0 sends the heartbeats and hands out the metadata. If it has not called again after
+    // `time`, the broker is fenced without this reactor's knowledge.
+    void renew_lease(Duration time) { lease_end_ = runtime_.clock.now() + time; }
+
+    bool has_lease() const { return runtime_.clock.now() < lease_end_; }
+
     // Bytes that the current reads for Fetch requests of this reactor's connections may return.
     // They are reserved because several reads start before the first response is counted by the
     // server.
@@ -289,6 +295,7 @@ private:
     zookeeper::kafka::Coordination* zookeeper_mode_ = nullptr;
     bool is_ready_ = false;
     bool is_stopping_ = false;
+    Instant lease_end_ = Instant::never();
     std::uint32_t refused_count_ = 0;  // connections closed while the controller catches up
     std::deque<EarlyRequest> early_;
 

@@ -294,6 +294,11 @@ public:
 
     bool is_outdated() const { return guard_.news().is_outdated; }
 
+    bool is_outdated(const PartitionId& id) const {
+        const Replica* const replica = is_outdated() ? replicas_.find(id) : nullptr;
+        return replica != nullptr && guard_.is_outdated(*replica);
+    }
+
     std::size_t unopened_count() const { return replicas_.unopened_count(); }
 
     bool is_throttling(Role role) const {
@@ -734,8 +739,7 @@ bool ReplicaManager::is_outdated() const {
 }
 
 bool ReplicaManager::is_outdated(const PartitionId& id) const {
-    const State* const state = is_outdated() ? find(id) : nullptr;
-    return state != nullptr && state->replicas.size() > 1;
+    return core_->is_outdated(id);
 }
 
 std::size_t ReplicaManager::unopened_count() const {

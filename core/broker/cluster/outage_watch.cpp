@@ -16,6 +16,9 @@ namespace {
 
 constexpr Duration probe_timeout = Duration::seconds(2);
 
+// This covers two looks, which are at most a second apart.
+constexpr Duration lease_margin = Duration::seconds(2);
+
 // A leader that has died is fenced before this time is over. With the default settings, a leader
 // that is cut off still has its followers in the ISR then, so they can take over without the ELR.
 Duration silence_max_of(const Config& config, Duration session_timeout) {
@@ -36,6 +39,10 @@ OutageWatch::OutageWatch(Reactor& first, ControllerChannel& channel, const Broke
       brokers_(first.runtime(),
                {first.config().replication_listener,
                 fmt::format("broker-{}-probe", first.config().node_id)}) {}
+
+void OutageWatch::renew_lease(Reactor& reactor) const {
+    if (&reactor != &first_) reactor.renew_lease(session_timeout_ + lease_margin);
+}
 
 void OutageWatch::look(Duration interval) {
     bool has_hung_reactor = false;
@@ -70,6 +77,7 @@ void OutageWatch::look(Duration interval) {
 void OutageWatch::ask(std::size_t reactor) {
     reactors_[reactor].is_asked = true;
     first_.run_on(ReactorId(static_cast<std::int32_t>(reactor)), [this, reactor](Reactor& there) {
+        renew_lease(there);
         auto silent = there.replicas().leaders_silent_for(silence_max_);
         there.run_on(ReactorId(0), [this, reactor, silent = std::move(silent)](Reactor&) {
             take_answer(reactor, silent);

@@ -4,7 +4,8 @@
 // them. It runs on reactor 0, and asks every reactor at each look.
 //
 // - A reactor of this broker hangs. The watch asks the controller to take the broker out of the ISR
-//   of each partition that it leads, or that this reactor has (protocol::Handover).
+//   of each partition that it leads, or that this reactor has (protocol::Handover). If reactor 0
+//   hangs, the heartbeats end, and the other reactors send their clients away (Reactor::has_lease).
 // - A leader does not answer this broker's Fetch requests. The watch probes all brokers with
 //   ApiVersions, and tells the controller which of them it reaches (protocol::LinkReport).
 //
@@ -34,6 +35,9 @@ public:
     // `interval` is the planned time since the last look. Only looks are counted, so a paused
     // process blames no reactor.
     void look(Duration interval);
+
+    // Called on that reactor when it begins to serve, and then at each look.
+    void renew_lease(Reactor& reactor) const;
 
 private:
     struct Watched {
