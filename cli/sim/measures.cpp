@@ -76,7 +76,8 @@ std::string csv_row(const sim::Settings& variant,
         const std::string empty_cells(measure_count + counted_columns.size(), ',');
         return row + fmt::format("{},aborted{}", seed, empty_cells);
     }
-    row += fmt::format("{},{}", seed, report["outcome"].get<std::string>());
+    const bool is_wild = report["code"] == 0 && report["runs_without_promises"] > 0;
+    row += fmt::format("{},{}", seed, is_wild ? "wild" : report["outcome"].get<std::string>());
     for (const Json& one : report["measures"]) {
         const std::int64_t us = one.value("time_ns", std::int64_t{0}) / 1'000;
         row += one.contains("time_ns") ? fmt::format(",{}.{:03}", us / 1'000, us % 1'000) : ",";

@@ -85,8 +85,8 @@ std::string Tally::inconclusive_text() const {
     for (const auto& [line, count] : chaos.injected) {
         if (count == 0)
             text += fmt::format(
-                "  inconclusive: the line 'chaos {}' never struck; use more --seeds, make it "
-                "likelier, or remove it\n",
+                "  inconclusive: the line 'chaos {}' never struck; see why faults were skipped, "
+                "use more --seeds, or make it likelier\n",
                 line);
     }
     return text;

@@ -24,8 +24,10 @@ metadata::Service* ScenarioCluster::metadata(NodeId node) {
 
 const raft::State* ScenarioCluster::quorum_state(NodeId node) {
     metadata::Service* const service = metadata(node);
-    if (service == nullptr || service->log().state().voter_history.empty()) return nullptr;
-    return &service->log().state();
+    const zookeeper::Server* const server = ensemble_.server(node);
+    const raft::ReplicatedLog* log = service == nullptr ? nullptr : &service->log();
+    if (server != nullptr) log = server->log();
+    return log == nullptr || log->state().voter_history.empty() ? nullptr : &log->state();
 }
 
 std::int16_t ScenarioCluster::metadata_version(NodeId node) {

@@ -543,7 +543,8 @@ void draw_frozen_faults(const Plan& plan, Dice& dice, Scenario& scenario) {
         if (step.kind != &sim::kind_of(CutOff{})) return scenario.frozen_faults.push_back(step);
         using enum CutDirection;
         const bool is_partial = is_broker && may_lose_only_brokers && dice.percent(40);
-        const bool may_be_deaf = is_partial || !is_broker || outlasts_session(scenario);
+        const bool may_have_replicas = is_broker || plan.has(Feature::combined_nodes);
+        const bool may_be_deaf = is_partial || !may_have_replicas || outlasts_session(scenario);
         const auto direction = static_cast<std::int64_t>(
             dice.pick({both_ways, may_be_deaf ? inbound : both_ways, outbound}));
         for (const PeerRole peers : {PeerRole::brokers, PeerRole::controllers, PeerRole::clients}) {

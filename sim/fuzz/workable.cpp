@@ -76,13 +76,15 @@ bool keeps_up(const LoadSpec& load) {
 }
 
 // A member that writes gets its producer id, and then waits for the running Fetch and the next one,
-// and works on a record. If its transactional id expires meanwhile, it begins again for ever.
+// and works on a record. If its transactional id expires meanwhile, it begins again for ever. One
+// that gets a single batch in each slow Fetch waits for all aborted batches, without a limit.
 std::int64_t transactional_id_lifetime_ms_min(const Scenario& setup) {
     Duration longest;
     for (const LoadSpec& load : setup.loads) {
         const auto* const member = std::get_if<MemberLoad>(&load.work);
-        if (member != nullptr && !member->output.empty())
-            longest = std::max(longest, member->fetch_wait_max * 2 + member->work);
+        if (member == nullptr || member->output.empty()) continue;
+        const bool crawls = load.tuning.fetch_bytes_max > 0 && load.tuning.fetch_bytes_min > 0;
+        longest = std::max(longest, member->fetch_wait_max * (crawls ? 1'000 : 2) + member->work);
     }
     return longest.milliseconds() * 3 / 2;
 }

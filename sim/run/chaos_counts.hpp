@@ -12,7 +12,14 @@
 namespace glasslog::sim {
 
 // Why a random fault was not injected.
-enum class Skip : std::uint8_t { too_many, not_running, data_budget, no_target, after_end };
+enum class Skip : std::uint8_t {
+    too_many,
+    not_running,
+    data_budget,
+    no_target,
+    after_end,
+    too_few_left
+};
 
 struct SkipWords {
     Skip skip;
@@ -25,7 +32,10 @@ inline constexpr std::array skip_words{
     SkipWords{Skip::not_running, "not_running", "the node was not running"},
     SkipWords{Skip::data_budget, "data_budget", "replication does not promise to survive it"},
     SkipWords{Skip::no_target, "no_target", "no node fitted"},
-    SkipWords{Skip::after_end, "after_end", "the scenario had ended"}};
+    SkipWords{Skip::after_end, "after_end", "the scenario had ended"},
+    SkipWords{Skip::too_few_left,
+              "too_few_left",
+              "the other servers would lack a majority or min.insync.replicas"}};
 
 struct ChaosCounts {
     // The injected faults of each `chaos` line, by name_of() the line.

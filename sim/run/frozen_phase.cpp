@@ -1,6 +1,7 @@
 // The part of Settling in which some servers have a fault that lasts, and the loads must be served
 // all the same. docs/reference/settling.md, "The frozen phase".
 
+#include "sim/checkers/promises/promise_model.hpp"
 #include "sim/checkers/queue_checks.hpp"
 #include "sim/run/settling.hpp"
 
@@ -60,6 +61,7 @@ void Settling::freeze() {
     const Reporter report = context_.expectations.reporter();
     is_frozen_ = true;
     const Instant noticed = world_.now() + hold;
+    const Instant elected = world_.now() + patience_.election;
     std::optional<Reign> reign = reign_outside(cluster_, frozen);
     std::string load = unserved_load();
     context_.run_until([] { return false; }, std::max(noticed - world_.now(), Duration()));
@@ -67,15 +69,17 @@ void Settling::freeze() {
         poll([liveness] { return liveness->has_recovered(); }, patience_.servers);
     if (!reign) reign = reign_outside(cluster_, frozen);
     if (load.empty()) load = unserved_load();
+    if (reign) context_.run_until([] { return false; }, std::max(hold, elected - world_.now()));
     if (context_.is_aborted) return;
+    // A frozen controller can have joined the voters since.
+    const bool is_bearable = checkers_.promises->can_do_without(frozen);
     const auto writes = [this](const LoadSpec& one) {
         return awaits_acknowledgements(one) && obstacle_of(one).empty();
     };
-    if (!load.empty() || std::ranges::any_of(cluster_.setup().loads, writes))
+    if (is_bearable && (!load.empty() || std::ranges::any_of(cluster_.setup().loads, writes)))
         report(property::loads_served,
                load.empty() ? std::nullopt : std::optional(load + " is not served"));
-    if (reign) {
-        context_.run_until([] { return false; }, hold);
+    if (is_bearable && reign) {
         const std::string text =
             fmt::format("{} no longer leads epoch {}", world_.name_of(reign->first), reign->second);
         report(property::leader_stays,

@@ -16,12 +16,16 @@ namespace {
 // This covers what has no setting: TCP's retransmissions, back-offs, and the work itself.
 constexpr Duration settling_margin = Duration::seconds(30);
 
-// One after the other: the voters need two rounds to elect a leader; a broker finds it, asking one
-// at a time; its former session ends; a follower gives up a dead connection, or leaves the ISR.
+// The voters miss their leader, and need two rounds to elect another.
+Duration election_time_max(const raft::Timing& quorum) {
+    return quorum.fetch_timeout + (quorum.election_timeout * 2 + quorum.election_backoff_max) * 2;
+}
+
+// One after the other: the voters elect a leader; a broker finds it, asking one at a time; its
+// former session ends; a follower gives up a dead connection, or leaves the ISR.
 Duration server_time_max(const broker::Config& config) {
     const raft::Timing& quorum = config.quorum.timing;
-    const Duration election =
-        quorum.fetch_timeout + (quorum.election_timeout * 2 + quorum.election_backoff_max) * 2;
+    const Duration election = election_time_max(quorum);
     const Duration discovery = (quorum.request_timeout + quorum.retry_backoff) *
                                (1 + std::ssize(config.quorum.bootstrap_servers));
     const Duration session =
@@ -125,7 +129,9 @@ Patience patience_for(const Scenario& declared, ScenarioCluster& cluster, Broker
     Duration server;
     Duration coordinator;
     Duration store;
+    Patience patience;
     const auto add = [&](const broker::Config& config) {
+        raise_to(patience.election, election_time_max(config.quorum.timing));
         raise_to(server, server_time_max(config));
         raise_to(store, store_time_max(config, cluster.world().store()));
         raise_to(coordinator, coordinator_time_max(config.groups));
@@ -138,7 +144,6 @@ Patience patience_for(const Scenario& declared, ScenarioCluster& cluster, Broker
     add_times(declared, cluster.world(), brokers, clients);
     add_times(cluster.setup(), cluster.world(), brokers, clients);
 
-    Patience patience;
     patience.servers = server + ensemble_time_max(declared) + settling_margin;
     patience.readers = patience.servers + clients.request + store;
     patience.transactions = patience.servers + clients.transaction + clients.pause;

@@ -12,6 +12,7 @@
 namespace glasslog::sim {
 
 struct Patience {
+    Duration election;      // until the voters have replaced their leader
     Duration servers;       // until they have a leader, the same metadata, and replicas in sync
     Duration requests;      // until a client has the response to each request, or has given it up
     Duration transactions;  // until each one has ended

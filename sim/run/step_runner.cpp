@@ -679,7 +679,7 @@ std::set<NodeId> StepRunner::freeze() {
         if (nodes.size() < step.nodes.size() || refusal_of(step)) {
             skip = Skip::no_target;
         } else if (!gate_->can_do_without(all)) {
-            skip = Skip::data_budget;
+            skip = Skip::too_few_left;
         }
         if (!chaos_.count(name_of_frozen(step), *step.kind, skip)) continue;
         const Injected injected = carry_out(step, nodes);

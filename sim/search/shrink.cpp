@@ -226,7 +226,11 @@ private:
     }
 
     void drop_faults() {
-        drop_from(&Scenario::frozen_faults);
+        // A part of the cuts around a node can be another outage, so they go together.
+        for (const FaultStep& fault : std::vector(best_.frozen_faults)) {
+            const auto is_with_it = [&](const FaultStep& one) { return one.nodes == fault.nodes; };
+            attempt([&](Scenario& scenario) { std::erase_if(scenario.frozen_faults, is_with_it); });
+        }
         drop_from(&Scenario::timed_faults);
         drop_from(&Scenario::branches);
         drop_from(&Scenario::uses);

@@ -79,7 +79,7 @@ void PromiseModel::see_new_disk(NodeId node, FaultOperation operation) {
     const bool is_empty = operation == FaultOperation::wipe;
     const LossReason reason = is_empty ? LossReason::disk_replaced : LossReason::disk_restored;
     harm_voter(node, reason);
-    if (is_empty) machine_of(node).is_wiped = !cluster_.setup().is_zookeeper_mode;
+    if (is_empty) machine_of(node).is_wiped = true;
     for (auto& [name, partition] : partitions_) {
         // A backup can have a replica that the machine has deleted since.
         if (metadata::contains(partition.state.replicas, node)) replica_of(partition, node);

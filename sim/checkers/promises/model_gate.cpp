@@ -102,9 +102,9 @@ void PromiseModel::mend(const TrackedPartition& partition, TrackedReplica& repli
 
 // Returns the present voters of the quorum in which the node can vote, or null.
 const std::vector<NodeId>* PromiseModel::voters_with(NodeId node) const {
-    if (metadata::contains(ensemble_, node)) return &ensemble_;
-    const bool is_controller =
-        std::ranges::count(cluster_.controllers(), cluster_.world().name_of(node)) > 0;
+    const std::string& name = cluster_.world().name_of(node);
+    if (std::ranges::count(cluster_.setup().ensemble, name) > 0) return &ensemble_;
+    const bool is_controller = std::ranges::count(cluster_.controllers(), name) > 0;
     return is_controller || metadata::contains(controllers_, node) ? &controllers_ : nullptr;
 }
 
@@ -133,16 +133,16 @@ void PromiseModel::harm_voter(NodeId node, LossReason reason) {
     }
 }
 
-// The trace names no directory ids, so the voters come from the state of their leader.
+// A follower can have outdated voters, so they come from the state of the leader.
 void PromiseModel::review_quorum(NodeId node) {
     const raft::State* const state = cluster_.quorum_state(node);
-    if (state == nullptr || state->role != raft::Role::leader || voters_with(node) != &controllers_)
-        return;
-    controllers_.clear();
+    if (state == nullptr || state->role != raft::Role::leader) return;
+    std::vector<NodeId>& voters = voters_with(node) == &ensemble_ ? ensemble_ : controllers_;
+    voters.clear();
     for (const raft::Voter& voter : state->voters().all())
-        controllers_.push_back(voter.voter_id);
+        voters.push_back(voter.voter_id);
     for (const auto& [victim, reason] : harmed_voters_) {
-        if (is_quorum_exposed(*voters_with(victim), victim)) make_wild(reason);
+        if (voters_with(victim) == &voters && is_quorum_exposed(voters, victim)) make_wild(reason);
     }
 }
 

@@ -195,13 +195,15 @@ bool share_fetch_waits(const Unanswered& request) {
 }
 
 // The session of a follower hides nothing, because it ends with its connection. A follower gets
-// records from the store while its leader knows no copy to which it could skip.
+// records from the store while its leader knows no copy to which it could skip. The metadata log
+// does not fail for lack of room or descriptors, but waits.
 bool fetch_waits(const Unanswered& request) {
     const auto& fetch = request.asked.as<FetchRequest>();
     FetchSession session = request.session;
     session.follow(fetch);
     const bool hides_partitions = fetcher_of(request.asked) == no_node && !session.is_complete;
     if (hides_partitions && may_read_store(request)) return true;
+    if (request.server.is_to_controller(request.line) && waits_for_room(request)) return true;
     bool is_due = request.waited > Duration::milliseconds(fetch.max_wait_ms);
     for (const auto& [named, position] : session.positions) {
         const ReplicaMirror* const mirror = present_replica(request, named);

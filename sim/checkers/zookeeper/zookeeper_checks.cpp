@@ -59,12 +59,7 @@ ZooKeeperChecks::ZooKeeperChecks(const Scenario& scenario,
             history.promises(),
             {.voters = scenario.ensemble,
              .folder = ensemble_log_folder,
-             .state_of =
-                 [this](NodeId node) {
-                     const zookeeper::Server* const server = cluster_.ensemble().server(node);
-                     return server == nullptr || server->log() == nullptr ? nullptr
-                                                                          : &server->log()->state();
-                 },
+             .state_of = [this](NodeId node) { return cluster_.quorum_state(node); },
              .on_look = {}},
             with_names_of_ensemble(report)),
       trees_(scenario, cluster.world(), sessions, report) {

@@ -359,7 +359,7 @@ private:
     }
 
     // At most one node per run loses its disk. With a new directory id it is no longer a voter, so
-    // a majority must remain. A voter without records looks like a second such node.
+    // a majority must remain. A voter without records, or with a debt, is a second such node.
     void wipe(std::uint8_t number) {
         if (wiped_ != 0 || has_emptied_ || !world_.can_lose_a_disk()) return;
         const bool keeps_id = !has_dynamic_voters() || holds({1, 2}, Purpose::same_directory);

@@ -73,7 +73,7 @@ bool World::can_lose_a_disk() const {
     const auto is_shared = [](const raft::VotersAt& one) { return one.voters.size() != 1; };
     return std::ranges::all_of(nodes_, [&](const Node& node) {
         if (!node.can_vote) return true;
-        return node.disk.durable_end() > Offset(0) &&
+        return node.disk.durable_end() > Offset(0) && !node.disk.has_debt() &&
                std::ranges::all_of(open(node).voters, is_shared);
     });
 }

@@ -187,7 +187,7 @@ Read<FaultStep> take_single_fault(TokenReader& line,
                                     phrase("for example %1", example))};
 }
 
-// What takes data is over at once, so it cannot last.
+// What takes data is over at once, so it cannot last. The clients must run, to be served.
 Read<FaultStep> take_frozen_fault(TokenReader& line, const Scenario& scenario) {
     constexpr const char* example = "chaos frozen crash b1 for 5s";
     const TextPlace place = line.place();
@@ -195,10 +195,11 @@ Read<FaultStep> take_frozen_fault(TokenReader& line, const Scenario& scenario) {
     const FaultKind& kind = *step.kind;
     const bool takes_data = kind.harm == FaultHarm::data_loss || kind.is_damage() ||
                             kind.operation == FaultOperation::clone;
-    if (!step.nodes.empty() && !takes_data) return step;
+    const auto is_client = [&](const std::string& name) { return find_load(scenario, name); };
+    if (!takes_data && !std::ranges::all_of(step.nodes, is_client)) return step;
     return Unexpected{line.error_at(place,
                                     phrase("%1 cannot be frozen", kind.name),
-                                    phrase("a fault of a node that takes no data"),
+                                    phrase("a fault of a server that takes no data"),
                                     phrase("for example %1", example))};
 }
 

@@ -287,6 +287,7 @@ std::optional<Duration> to_duration(std::string_view text) {
 
 std::optional<std::int64_t> to_thousandths(std::string_view text) {
     constexpr std::int64_t thousandth = 1'000'000;  // one millisecond in nanoseconds
+    if (text.find_first_not_of("0123456789.") != std::string_view::npos) return std::nullopt;
     const auto seconds = to_duration(std::string(text) + "s");
     if (!seconds || seconds->nanoseconds() % thousandth != 0) return std::nullopt;
     return seconds->nanoseconds() / thousandth;

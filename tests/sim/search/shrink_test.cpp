@@ -57,6 +57,16 @@ TEST(ShrinkTest, LeavesOneCrashAndTellsHowItLostARecord) {
     EXPECT_EQ(causal_shape(timeline, {}), "crash, then log_truncated");
 }
 
+TEST(ShrinkTest, KeepsTheFrozenFaultsOfANodeTogether) {
+    const auto shrunk =
+        shrink(failing("cluster brokers 2 controllers 1\ntopic t partitions 2 replicas 2\n"
+                       "load p produce t rate 1/s\nchaos frozen cut-off b1 from clients for 1s\n"
+                       "chaos frozen cut-off b1 from brokers for 1s\nend at 1s\n"));
+
+    ASSERT_TRUE(shrunk);
+    EXPECT_THAT(shrunk->scenario.frozen_faults, SizeIs(2));
+}
+
 TEST(ShrinkTest, DoesNotSlipToALossOfAnotherProducer) {
     const Scenario scenario = parsed(
         "cluster brokers 3 controllers 1\ntopic orders replicas 3\ntopic other\n"

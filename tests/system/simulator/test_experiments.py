@@ -37,6 +37,13 @@ def test_one_command_compares_the_fail_over_of_kraft_and_zookeeper(terminal):
     assert all(2000 < float(row["election_ms"]) < float(row["commit_ms"]) for row in rows)
 
 
+def test_the_row_of_a_wild_run_does_not_say_that_it_holds(terminal, tmp_path):
+    (tmp_path / "wipe.scenario").write_text(
+        "cluster brokers 1 controllers 1\ntopic t\nload p produce t\nat 1s wipe b1\nend at 2s\n")
+
+    assert [row["outcome"] for row in table(terminal, "wipe.scenario", "--seeds", 2)] == ["wild", "wild"]
+
+
 def test_a_measure_has_the_times_that_the_seeds_draw(terminal, downtime):
     reports = [json.loads(line) for line in terminal.stdout("sim run --seeds 8 --json", downtime).splitlines()]
 

@@ -241,6 +241,7 @@ def test_sigterm_ends_a_campaign_with_its_summary(terminal, scenario, tmp_path):
 def test_invalid_arguments_are_rejected(terminal, scenario):
     assert "this would overwrite" in terminal("sim run", scenario, "--trace", scenario, code=2)
     terminal("sim explore scenarios --part 3/2", code=2)
+    assert "'20m' is not a time in minutes" in terminal("sim explore scenarios --minutes 20m", code=2)
     terminal("sim report scenarios", code=2)
 
 

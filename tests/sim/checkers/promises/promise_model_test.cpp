@@ -259,17 +259,26 @@ TEST(FrozenPhaseTest, WithoutAcknowledgementsNoLoadCountsAsServed) {
     EXPECT_THAT(report.verdict, testing::HasSubstr("loads-served was never exercised"));
 }
 
-TEST(FrozenPhaseTest, OnlyAFaultOfANodeThatTakesNoDataCanBeFrozen) {
+TEST(FrozenPhaseTest, AShortFaultLastsLongEnoughForAnElection) {
+    const RunReport report = test::run(
+        "cluster brokers 1 controllers 3\nmistake disruptive-rejoin\n"
+        "chaos frozen cut follower | controller for 100ms\nend at 1s\n");
+
+    EXPECT_THAT(report.verdict, testing::HasSubstr("leader-stays violated"));
+}
+
+TEST(FrozenPhaseTest, OnlyAFaultOfAServerThatTakesNoDataCanBeFrozen) {
     const auto is_valid = [](const std::string& fault) {
-        return parse_scenario("cluster brokers 2 controllers 1\nchaos frozen " + fault +
-                                  " for 1s\nend at 1s\n",
-                              "frozen")
+        return parse_scenario(
+                   "cluster brokers 2 controllers 1\ntopic t\nload p produce t\nchaos frozen " +
+                       fault + " for 1s\nend at 1s\n",
+                   "frozen")
             .has_value();
     };
 
     EXPECT_TRUE(is_valid("stall-disk b1"));
     for (const char* const fault :
-         {"clone b1", "power-loss b1", "bit-rot b1 segment", "rare-path some every 2"})
+         {"crash p", "clone b1", "power-loss b1", "bit-rot b1 segment", "rare-path some every 2"})
         EXPECT_FALSE(is_valid(fault)) << fault;
 }
 
