@@ -113,7 +113,7 @@ void Stepper::append_fetched(RequestId id, const FetchResponse& response) {
                              batch.epoch >= state_.last_epoch() && batch.epoch <= state_.epoch;
         if (!follows) break;
         state_.epochs.assign(batch.epoch, batch.base);
-        state_.log_end = batch.end;
+        state_.log_end = state_.fetched_end = batch.end;
         effects_.append.push_back({batch.base, batch.end, batch.epoch, Fetched{id, i}});
         // New voters apply as soon as their record is in the log (Raft thesis 4.1). A follower
         // learns of commits late; if it waited for them, it could be two changes behind, and a
@@ -152,6 +152,7 @@ void Stepper::truncate(Offset end) {
     }
     if (end >= state_.log_end) return;
     state_.log_end = end;
+    state_.fetched_end = std::min(state_.fetched_end, end);
     // The records that will take these offsets are not durable yet. If they inherited the sync of
     // the removed ones, the next fetch would acknowledge them from the page cache.
     // `check_invariants` asserts it.

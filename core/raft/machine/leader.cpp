@@ -192,25 +192,28 @@ Offset Stepper::end_to_send(const ParkedFetch& fetch) const {
     // offset 9; an observer with x would pass for one with y forever. The sync that covers the
     // records also covers the epoch. The property `lone-voter-durable` checks it.
     if (state_.voters().size() == 1 && state_.is_voter()) return state_.synced_end;
-    // A third voter gets its addition only after both others. Suppose that A adds C to {A, B},
-    // commits x with C alone, and is emptied. It would ask only B, which knows neither x nor C, and
-    // help to elect it (inquiry.hpp). A later leader may not know what is committed, but C's log
-    // tells it. In a larger quorum, each majority has two former voters.
+    // When two voters become three, the change goes from the leader's disk to the other voter's,
+    // and only then to the third. Suppose that A adds C to {A, B}, commits x with C alone, and is
+    // emptied. It would ask only B, which knows neither x nor C, and help to elect it
+    // (inquiry.hpp). By this order, whoever has fetched the change knows that its predecessors have
+    // it. In a larger quorum, each majority has two former voters.
     const std::vector<VotersAt>& history = state_.voter_history;
     if (history.size() < 2 || state_.voters().size() != 3) return state_.log_end;
     const VoterSet& former = history[history.size() - 2].voters;
-    const Offset addition = history.back().offset;
-    const auto is_added = [&](NodeId id) {
-        return former.size() == 2 && former.find(id) == nullptr &&
-               state_.voters().find(id) != nullptr;
-    };
-    if (!is_added(fetch.replica.id) || addition < std::max(fetch.offset, state_.high_watermark))
+    const Offset change = history.back().offset;
+    if (former.size() != 2 ||
+        change < std::max({fetch.offset, state_.fetched_end, state_.high_watermark}))
         return state_.log_end;
-    const bool have_both = state_.synced_end > addition &&
-                           std::ranges::all_of(state_.leading.voters, [&](const Progress& one) {
-                               return one.end > addition || is_added(one.key.id);
-                           });
-    return have_both ? state_.log_end : addition;
+    const auto is_added = [&](NodeId id) {
+        return former.find(id) == nullptr && state_.voters().find(id) != nullptr;
+    };
+    const auto lacks_it = [&](const Progress& one) {
+        return one.end <= change && !is_added(one.key.id);
+    };
+    const bool is_early =
+        state_.synced_end <= change ||
+        (is_added(fetch.replica.id) && std::ranges::any_of(state_.leading.voters, lacks_it));
+    return is_early ? change : state_.log_end;
 }
 
 void Stepper::serve_parked_fetches() {

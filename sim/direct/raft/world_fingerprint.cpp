@@ -130,6 +130,7 @@ void add_state(Words& words, const raft::State& state, Instant now) {
     words.add(state.voted).add(state.has_fetched ? 1U : 0U).add(state.is_leader_gone ? 1U : 0U);
     words.add(state.has_reported_itself ? 1U : 0U).add(state.voter_history.size());
     words.add(state.synced_end).add(state.high_watermark).add(state.voters());
+    if (state.voter_history.size() > 1) words.add(state.fetched_end);
     for (const NodeId id : state.election.granted)
         words.add(id);
     for (const NodeId id : state.election.rejected)
