@@ -7,8 +7,8 @@ MUTANTS = {
         "{group, topic, index}});"),
     "a heartbeat counts although its member has left its connection": (
         "core/coordinator/group/machine/coordinator.cpp",
-        "if (newest == step.client.connected_at) return {};",
-        "if (true) return {};"),
+        "if (is_older && step.context.now - known.refused_at < repetition_delay_min)",
+        "if (false)"),
     "an offset with a retention time has no topic id": (
         "core/coordinator/group/machine/offsets.cpp",
         ".topic_id = topic->id};",

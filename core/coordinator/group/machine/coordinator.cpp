@@ -14,6 +14,9 @@ namespace {
 // Retention continues after this time if the log has refused its tombstones.
 constexpr Duration retention_retry = Duration::seconds(10);
 
+// A request that follows a refusal more closely can have been queued behind the refused one.
+constexpr Duration repetition_delay_min = Duration::milliseconds(50);
+
 std::int64_t group_bytes(const std::string& id, const Group& group) {
     return 8 * row_bytes + 3 * std::ssize(id) + std::ssize(group.classic.protocol_type) +
            group.memory_bytes() + group.streams.memory_bytes;
@@ -214,25 +217,27 @@ Status check_identity(const Group& group, const Identity& who) {
 // without a new epoch. If the old heartbeat arrived after the target has moved that partition, B
 // would get it while A reads it. A delayed leave does the same to a member that has joined again.
 // Heartbeats have no sequence number, but a client sends them on one connection at a time, so the
-// order of the connections stands in for it. The log does not have that order, so a connection from
-// before the load shows that it is in use by repeating its heartbeat. The tests
-// `AHeartbeatOnAFormerConnectionIsRefused` and `AConnectionFromBeforeTheLoadMustRepeatItsHeartbeat`
-// check it.
+// order of the connections stands in for it. The log does not have that order, and two reactors can
+// accept in another. So an older connection can show that it is in use, by repeating its heartbeat
+// after the refusal. The tests `AHeartbeatOnAFormerConnectionIsRefused` and
+// `AConnectionFromBeforeTheLoadMustRepeatItsHeartbeat` check it.
 Status note_connection(Step& step, const std::string& member_id) {
     const StoredGroup& stored = step.group.stored;
-    std::map<std::string, Instant>& connections = step.group.connections;
+    std::map<std::string, MemberConnections>& connections = step.group.connections;
     const auto is_member = [&](const std::string& id) {
         return stored.members.contains(id) || stored.streams.members.contains(id);
     };
     if (connections.size() > 2 * (stored.members.size() + stored.streams.members.size()))
         std::erase_if(connections, [&](const auto& one) { return !is_member(one.first); });
     const Instant own = step.client.connected_at;
-    Instant& newest = connections[member_id];
-    if (own < newest)
-        return fail(WireError::not_coordinator,
-                    "The member has sent a heartbeat on a newer connection.");
-    if (std::exchange(newest, own) < own && own < step.group.loaded_at && is_member(member_id))
-        return fail(WireError::coordinator_load_in_progress, "The group has just been loaded.");
+    MemberConnections& known = connections[member_id];
+    const bool is_older = own < known.used ||
+                          (own > known.used && own < step.group.loaded_at && is_member(member_id));
+    if (is_older && std::exchange(known.refused, own) != own) known.refused_at = step.context.now;
+    if (is_older && step.context.now - known.refused_at < repetition_delay_min)
+        return fail(WireError::coordinator_load_in_progress,
+                    "The member may have given up this connection; send the heartbeat again.");
+    known = {.used = own};
     return {};
 }
 

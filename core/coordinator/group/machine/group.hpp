@@ -143,6 +143,14 @@ struct Viewer {
     friend auto operator<=>(const Viewer&, const Viewer&) = default;
 };
 
+// The connections with the last accepted and the last refused heartbeat of a member. Each is known
+// by its Client::connected_at.
+struct MemberConnections {
+    Instant used = {};
+    Instant refused = Instant::never();
+    Instant refused_at = {};
+};
+
 struct Group {
     StoredGroup stored;
     ClassicGroup classic;  // empty in a group of another type
@@ -159,8 +167,7 @@ struct Group {
     // it is missing until its next heartbeat.
     std::map<std::string, Viewer> viewers;
 
-    // By member id, the Client::connected_at of the newest connection with a heartbeat.
-    std::map<std::string, Instant> connections;
+    std::map<std::string, MemberConnections> connections;  // by member id
     Instant loaded_at;  // zero if this coordinator has created the group
 
     bool is_consumer_group() const { return stored.epoch.has_value(); }

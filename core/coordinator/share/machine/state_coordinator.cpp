@@ -234,9 +234,11 @@ StateCoordinator::Outcome StateCoordinator::prune(const Context& context) const 
         }
     }
     for (const auto& [key, removal] : state_.removals) {
-        if (context.wall - removal.time >= removal_memory &&
-            outcome.batches.size() < batch_count_max)
+        if (context.wall - removal.time < removal_memory) {
+            needed_from = std::min(needed_from, removal.offset);
+        } else if (outcome.batches.size() < batch_count_max) {
             outcome.batches.push_back(batch_of<ShareSnapshotKey>(key, {}, context.wall));
+        }
     }
     return outcome;
 }
@@ -292,7 +294,7 @@ Expected<void, DecodeError> StateCoordinator::replay(const protocol::RecordView&
         state_.states.emplace(key, std::move(*next));
     } else if (const std::int32_t epoch = share_epoch_in(record); epoch != -1) {
         state_.memory_bytes += key_bytes(key);
-        state_.removals[key] = {epoch, time};
+        state_.removals[key] = {epoch, time, base};
     }
     return {};
 }

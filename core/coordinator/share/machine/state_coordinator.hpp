@@ -97,12 +97,13 @@ public:
     struct Removal {
         std::int32_t state_epoch = 0;
         WallTime time;
+        Offset offset;  // of its tombstone
     };
 
     struct State {
         std::map<ShareKey, Stored> states;
-        std::map<ShareKey, Removal>
-            removals;                   // These keys have lost their state in the last minutes.
+        // These keys have lost their state in the last minutes.
+        std::map<ShareKey, Removal> removals;
         std::int64_t memory_bytes = 0;  // an estimate
     };
 

@@ -64,8 +64,8 @@ TEST_F(ConsumerGroupTest, AHeartbeatOnAFormerConnectionIsRefused) {
     lab.beat(joining_beat("c"));
 
     lab.use_connection(0);
-    EXPECT_EQ(lab.error_of(delayed), WireError::not_coordinator);
-    EXPECT_EQ(lab.error_of(owning_beat("b", -1, {})), WireError::not_coordinator);
+    EXPECT_EQ(lab.error_of(delayed), WireError::coordinator_load_in_progress);
+    EXPECT_EQ(lab.error_of(owning_beat("b", -1, {})), WireError::coordinator_load_in_progress);
 
     lab.use_connection(1);
     EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
@@ -86,13 +86,27 @@ TEST_F(ConsumerGroupTest, AConnectionFromBeforeTheLoadMustRepeatItsHeartbeat) {
     for (const std::int64_t abandoned : {1, 2}) {
         lab.use_connection(abandoned);
         EXPECT_EQ(lab.error_of(delayed), WireError::coordinator_load_in_progress);
+        EXPECT_EQ(lab.error_of(owning_beat("b", -1, {})), WireError::coordinator_load_in_progress);
     }
 
     lab.use_connection(4);
     EXPECT_TRUE(assigned(lab.beat(owning_beat("c", 5, {}))).empty());
     lab.use_connection(3);
     EXPECT_EQ(lab.error_of(owning_beat("b", 4, all)), WireError::coordinator_load_in_progress);
+    lab.run_for(Duration::milliseconds(100));
     EXPECT_EQ(assigned(lab.beat(owning_beat("b", 4, all))).size(), 2U);
+}
+
+TEST_F(ConsumerGroupTest, AMemberCanReturnToAnOlderConnection) {
+    lab.use_connection(2);
+    const BeatResponse joined = lab.beat(joining_beat("a"));
+    const Beat beat = owning_beat("a", joined.member_epoch, assigned(joined));
+    lab.use_connection(1);
+    lab.send(beat);
+
+    lab.run_for(Duration::milliseconds(100));
+
+    EXPECT_EQ(lab.error_of(beat), WireError::none);
 }
 
 TEST_F(ConsumerGroupTest, AcceptsAnOlderEpochOnlyForPartitionsOwnedSinceThen) {

@@ -101,7 +101,7 @@ TEST_F(StreamsGroupTest, AHeartbeatOnAFormerConnectionIsRefused) {
     lab.use_connection(0);
     const WireError error = lab.error_of(StreamsBeat{.member_id = "a", .member_epoch = -1});
 
-    EXPECT_EQ(error, WireError::not_coordinator);
+    EXPECT_EQ(error, WireError::coordinator_load_in_progress);
     EXPECT_TRUE(lab.group().stored.streams.members.contains("a"));
 }
 

@@ -100,8 +100,7 @@ TEST_F(StateCoordinatorTest, ALateRemovalKeepsALaterState) {
 
 TEST_F(StateCoordinatorTest, ALateInitializationBringsNoRemovedStateBack) {
     ask({Kind::remove, key, 3});
-    ask({Kind::prune});
-    load_from(Offset(0));
+    load_from(ask({Kind::prune}).progress.start);
 
     ask({Kind::initialize, key, 3, no_leader_epoch, {Offset(7)}});
     ask({Kind::initialize, key, 4});
