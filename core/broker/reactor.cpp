@@ -181,6 +181,20 @@ void Reactor::stop(UniqueFunction<void(bool is_clean)> done) {
                  }));
 }
 
+void Reactor::renew_lease(Duration time) {
+    lease_end_ = runtime_.clock.now() + time;
+    is_lease_overdue_ = false;
+}
+
+// After a pause of the whole process, this reactor can run first. So reactor 0 gets the time for
+// two looks from when the lease is first found overdue.
+bool Reactor::has_lease() {
+    const Instant now = runtime_.clock.now();
+    if (now >= lease_end_ && !std::exchange(is_lease_overdue_, true))
+        lease_end_ = now + Duration::seconds(2);
+    return now < lease_end_;
+}
+
 bool Reactor::is_controllers(const std::string& listener) const {
     const auto& listeners = config_.quorum.listeners;
     return std::any_of(listeners.begin(), listeners.end(), [&](const ListenerAddress& one) {

@@ -220,9 +220,8 @@ public:
 
     // Reactor 0 sends the heartbeats and hands out the metadata. If it has not called again after
     // `time`, the broker is fenced without this reactor's knowledge.
-    void renew_lease(Duration time) { lease_end_ = runtime_.clock.now() + time; }
-
-    bool has_lease() const { return runtime_.clock.now() < lease_end_; }
+    void renew_lease(Duration time);
+    bool has_lease();
 
     // Bytes that the current reads for Fetch requests of this reactor's connections may return.
     // They are reserved because several reads start before the first response is counted by the
@@ -296,6 +295,7 @@ private:
     bool is_ready_ = false;
     bool is_stopping_ = false;
     Instant lease_end_ = Instant::never();
+    bool is_lease_overdue_ = false;
     std::uint32_t refused_count_ = 0;  // connections closed while the controller catches up
     std::deque<EarlyRequest> early_;
 

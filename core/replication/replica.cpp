@@ -575,10 +575,14 @@ void Replica::leader_range(const LeaderRange& event) {
 
 // A Fetch of a follower can also commit records and change the ISR.
 FetchReply Replica::fetch(const Fetch& event) {
-    // A follower on a stalled disk gets no more records. A consumer that sends no leader epoch
-    // would go on asking its former leader, and never get an error that leads it to the new one.
+    // A follower that has left the ISR, or whose disk has stalled, may get no more records. Its
+    // consumers would wait here for ever, without an error that leads them to the leader.
     const bool is_consumer = !event.reader.is_follower() && !event.reader.is_tool();
-    if (is_consumer && (is_outdated() || (!is_leader() && disk_refusal(DiskWriter::follower, 0))))
+    const auto is_behind = [this] {
+        return (partition_ && !is_member(state()->isr, setup_.options.node)) ||
+               disk_refusal(DiskWriter::follower, 0);
+    };
+    if (is_consumer && (is_outdated() || (!is_leader() && is_behind())))
         return {.error = WireError::not_leader_or_follower};
     if (!event.reader.is_follower() || !partition_) return ask<FetchReply>(event);
     Fetch informed = event;

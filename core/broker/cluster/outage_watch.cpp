@@ -16,9 +16,6 @@ namespace {
 
 constexpr Duration probe_timeout = Duration::seconds(2);
 
-// This covers two looks, which are at most a second apart.
-constexpr Duration lease_margin = Duration::seconds(2);
-
 // A leader that has died is fenced before this time is over. With the default settings, a leader
 // that is cut off still has its followers in the ISR then, so they can take over without the ELR.
 Duration silence_max_of(const Config& config, Duration session_timeout) {
@@ -41,7 +38,7 @@ OutageWatch::OutageWatch(Reactor& first, ControllerChannel& channel, const Broke
                 fmt::format("broker-{}-probe", first.config().node_id)}) {}
 
 void OutageWatch::renew_lease(Reactor& reactor) const {
-    if (&reactor != &first_) reactor.renew_lease(session_timeout_ + lease_margin);
+    if (&reactor != &first_) reactor.renew_lease(session_timeout_);
 }
 
 void OutageWatch::look(Duration interval) {

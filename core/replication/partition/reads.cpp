@@ -100,11 +100,7 @@ WireError Stepper::fetch_error(const Fetch& event) const {
     const bool follows = is_repair || (state_.role == Role::follower && state_.leader != no_node);
     if (!follows || !event.reader.accepts_followers) return read_error(event.current_leader_epoch);
     if (state_.is_failed) return WireError::kafka_storage_error;
-    // A consumer that sends no leader epoch does not learn that this replica has been deposed. If
-    // the replica cannot reach its successor, the consumer would wait here for ever.
-    const bool is_stray = !is_repair && event.current_leader_epoch == no_leader_epoch &&
-                          state_.leader_log_start == no_offset;
-    return is_stray ? WireError::not_leader_or_follower : epoch_error(event.current_leader_epoch);
+    return epoch_error(event.current_leader_epoch);
 }
 
 // A follower's Fetch commits records, so it must come from a replica of the partition, and from
