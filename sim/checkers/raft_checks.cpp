@@ -188,7 +188,7 @@ Backing RaftChecks::backing_of(const LoggedBatch& last, const raft::VoterSet& vo
         const auto backs = [&](const auto& clone) {
             return clone.second == voter.voter_id && has_synced(clone.first, last);
         };
-        // The voter may have had the batch on a disk that an operator has replaced.
+        // The voter may have had the batch before its disk was replaced or damaged.
         const bool is_forgotten = last.end <= promises_.forgotten_end(voter.voter_id);
         if (has_synced(voter.voter_id, last) || is_forgotten || std::ranges::any_of(clones_, backs))
             ++backing.durable_count;

@@ -72,14 +72,14 @@ void Settling::freeze() {
     if (reign) context_.run_until([] { return false; }, std::max(hold, elected - world_.now()));
     if (context_.is_aborted) return;
     // A frozen controller can have joined the voters since.
-    const bool is_bearable = checkers_.promises->can_do_without(frozen);
+    const bool has_majority = checkers_.promises->has_majority_without(frozen);
     const auto writes = [this](const LoadSpec& one) {
         return awaits_acknowledgements(one) && obstacle_of(one).empty();
     };
-    if (is_bearable && (!load.empty() || std::ranges::any_of(cluster_.setup().loads, writes)))
+    if (has_majority && (!load.empty() || std::ranges::any_of(cluster_.setup().loads, writes)))
         report(property::loads_served,
                load.empty() ? std::nullopt : std::optional(load + " is not served"));
-    if (is_bearable && reign) {
+    if (has_majority && reign) {
         const std::string text =
             fmt::format("{} no longer leads epoch {}", world_.name_of(reign->first), reign->second);
         report(property::leader_stays,

@@ -122,7 +122,7 @@ void PromiseModel::harm_voter(NodeId node, LossReason reason) {
     const std::vector<NodeId>* const voters = voters_with(node);
     if (voters == nullptr) return;
     harmed_voters_[node] = reason;
-    if (is_other_disk(reason)) promises_.note_forgotten(node, machine_of(node).quorum_end);
+    promises_.note_forgotten(node, machine_of(node).quorum_end);
     const auto has_other_disk = [&](NodeId voter) {
         return harmed_voters_.contains(voter) && is_other_disk(harmed_voters_.at(voter));
     };
@@ -200,15 +200,18 @@ bool PromiseModel::admits(const FaultKind& kind,
     });
 }
 
-bool PromiseModel::can_do_without(const std::set<NodeId>& servers) const {
-    const auto count_of_others = [&](const std::vector<NodeId>& nodes, bool are_voters) {
-        return std::ranges::count_if(nodes, [&](NodeId node) {
-            return !servers.contains(node) && !(are_voters && harmed_voters_.contains(node));
-        });
+bool PromiseModel::has_majority_without(const std::set<NodeId>& servers) const {
+    const auto is_sound = [&](NodeId node) {
+        return !servers.contains(node) && !harmed_voters_.contains(node);
     };
     const auto has_majority = [&](const std::vector<NodeId>& voters) {
-        return voters.empty() || 2 * count_of_others(voters, true) > std::ssize(voters);
+        return voters.empty() || 2 * std::ranges::count_if(voters, is_sound) > std::ssize(voters);
     };
+    return has_majority(controllers_) && has_majority(ensemble_);
+}
+
+bool PromiseModel::can_do_without(const std::set<NodeId>& servers) const {
+    const auto is_other = [&](NodeId node) { return !servers.contains(node); };
     const auto has_enough_replicas = [&](const auto& entry) {
         const std::vector<NodeId>& replicas = entry.second.state.replicas;
         return std::ranges::all_of(replicas, [&](NodeId node) {
@@ -217,12 +220,11 @@ bool PromiseModel::can_do_without(const std::set<NodeId>& servers) const {
             const metadata::ConfigLayers layers{*machine->second.image, machine->second.file, node};
             const std::int64_t wanted =
                 metadata::topic_value(layers, entry.first.topic, settings::min_insync_replicas);
-            return count_of_others(replicas, false) >=
+            return std::ranges::count_if(replicas, is_other) >=
                    std::min<std::int64_t>(wanted, std::ssize(replicas));
         });
     };
-    return has_majority(controllers_) && has_majority(ensemble_) &&
-           std::ranges::all_of(partitions_, has_enough_replicas);
+    return has_majority_without(servers) && std::ranges::all_of(partitions_, has_enough_replicas);
 }
 
 }  // namespace glasslog::sim

@@ -70,6 +70,7 @@ public:
     // True if the other servers can do all the work: they have a majority of the voters, and
     // min.insync.replicas of each partition.
     bool can_do_without(const std::set<NodeId>& servers) const;
+    bool has_majority_without(const std::set<NodeId>& servers) const;
 
 private:
     struct Machine {

@@ -259,6 +259,17 @@ TEST(FrozenPhaseTest, WithoutAcknowledgementsNoLoadCountsAsServed) {
     EXPECT_THAT(report.verdict, testing::HasSubstr("loads-served was never exercised"));
 }
 
+TEST(FrozenPhaseTest, APartitionThatIsCreatedMeanwhileExcusesNothing) {
+    const RunReport report = test::run(
+        "cluster brokers 3 controllers 1 transaction.state.log.replication.factor=3 "
+        "transaction.state.log.min.isr=3\ntopic t replicas 3 min.insync.replicas=2\n"
+        "load p1 produce t rate 5/s request-timeout 1s\n"
+        "load p2 produce t rate 5/s transaction 2 later\n"
+        "chaos frozen cut-off leader(t-0) from clients for 2s\nend at 1s\n");
+
+    EXPECT_THAT(report.verdict, testing::HasSubstr("loads-served violated"));
+}
+
 TEST(FrozenPhaseTest, AShortFaultLastsLongEnoughForAnElection) {
     const RunReport report = test::run(
         "cluster brokers 1 controllers 3\nmistake disruptive-rejoin\n"
