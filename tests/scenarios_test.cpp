@@ -194,15 +194,17 @@ bool is_shrunk(const std::string& file) {
     return file.starts_with("regressions/found/") || file.starts_with("regressions/allowed/");
 }
 
-// Only its own seed is sure to reach the situation. With another one, a fault may have no effect.
+// Only its own seed is sure to reach the situation. With another one, a fault may have no effect,
+// or strike where it takes the only copy. So `always strict` binds only that seed and seed 1.
 TEST_P(ShrunkFailure, HoldsWithItsOwnSeed) {
-    const Scenario scenario = load(GetParam());
+    Scenario scenario = load(GetParam());
 
     const RunReport own = run_scenario(scenario, scenario.seed);
 
     EXPECT_EQ(own.code, RunCode::holds) << report_text(own);
     const bool explores = std::getenv("GLASSLOG_EXPLORE") != nullptr;
     for (const std::uint64_t seed : support::chosen_seeds(explores ? default_seed_count() : 1)) {
+        scenario.is_always_strict = scenario.is_always_strict && seed == 1;
         const RunReport report = seed == scenario.seed ? own : run_scenario(scenario, seed);
         ASSERT_NE(report.code, RunCode::violated) << report_text(report);
         if (seed == 1) expect_recorded_hash(GetParam(), report);

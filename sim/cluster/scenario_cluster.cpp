@@ -573,6 +573,7 @@ void ScenarioCluster::stop(NodeId node) {
 // --- the end of a run ---------------------------------------------------------------------------
 
 void ScenarioCluster::finish_loads() {
+    quiet_at_.reset();  // The metadata can have changed in a frozen phase.
     are_loads_finished_ = true;
     if (world_.find_node("operator")) operator_client().errands().finish();
     for (LoadSpec& load : scenario_.loads) {

@@ -195,8 +195,8 @@ Offset Stepper::end_to_send(const ParkedFetch& fetch) const {
     // When two voters become three, the change goes from the leader's disk to the other voter's,
     // and only then to the third. Suppose that A adds C to {A, B}, commits x with C alone, and is
     // emptied. It would ask only B, which knows neither x nor C, and help to elect it
-    // (inquiry.hpp). By this order, whoever has fetched the change knows that its predecessors have
-    // it. In a larger quorum, each majority has two former voters.
+    // (inquiry.hpp). By this order, a voter that fetches the change knows that its predecessors
+    // have it. In a larger quorum, each majority has two former voters.
     const std::vector<VotersAt>& history = state_.voter_history;
     if (history.size() < 2 || state_.voters().size() != 3) return state_.log_end;
     const VoterSet& former = history[history.size() - 2].voters;

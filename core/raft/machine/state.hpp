@@ -115,7 +115,7 @@ struct State {
     Offset log_start{0};
     Offset log_end{0};
     Offset synced_end{0};
-    Offset fetched_end{0};  // of the last record in the log that this process has fetched
+    Offset fetched_end{0};              // This process has fetched the record before this offset.
     Offset high_watermark = no_offset;  // no_offset: not known yet
     log::EpochCache epochs;
     std::optional<SnapshotId> snapshot;

@@ -91,13 +91,16 @@ void DamageChecks::see_leader(NodeId node, const trace::kinds::LeaderChanged& ch
          lacks ? "leads without the records that damage has taken" : nullptr);
 }
 
-// Damage that nobody has read may stay. A file that was replaced must have left the log whole.
+// Damage that nobody has read may stay, and so may the absence of a file that follows from the log.
+// A file that was replaced must have left the log whole.
 // A snapshot can stand for the metadata log, so the properties of the quorum judge that one.
 bool DamageChecks::is_repair_due(NodeId node, const Wound& wound) const {
     if (!world_.is_running(node) || cluster_.has_disk_error(node)) return false;
     const DiskImage& disk = world_.disk(node);
     const FileKind* const kind = kind_of_file(disk, wound.path);
-    const bool is_needed = kind == nullptr || kind->use != FileUse::evidence;
+    const bool is_needed =
+        kind == nullptr || (kind->use != FileUse::evidence &&
+                            (kind->use != FileUse::derived || wound.sort != Wound::Sort::missing));
     if (disk.is_open(wound)) return is_needed && cases_.at(node).at(wound.fault).is_named;
     const auto found = replica_of(node, wound);
     return found && found.partition->name.topic != metadata_topic && found.replica->is_damaged() &&

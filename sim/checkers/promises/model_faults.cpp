@@ -70,7 +70,7 @@ void PromiseModel::see_wounds(NodeId node) {
         TrackedPartition* const partition = partition_of(name->topic, name->partition);
         if (partition == nullptr || cluster_.ensemble().has_server(node)) continue;
         partition->damage(replica_of(*partition, node), LossReason::bit_rot);
-        review(*partition);
+        review_until_whole(*name);
     }
 }
 

@@ -70,6 +70,18 @@ void PromiseModel::review(TrackedPartition& partition) {
     if (!partition.exposure) partition.exposure = reason;
 }
 
+// A damaged file can be deleted or written again without an event.
+void PromiseModel::review_until_whole(const TopicPartition& name) {
+    const auto found = partitions_.find(name);
+    if (found == partitions_.end()) return;
+    review(found->second);
+    const auto is_damaged = [](const auto& entry) { return entry.second.is_damaged(); };
+    if (std::ranges::none_of(found->second.replicas, is_damaged)) return;
+    World& world = cluster_.world();
+    world.inspect_at(world.now() + Duration::seconds(1),
+                     [this, name] { review_until_whole(name); });
+}
+
 // No event shows the batches that a repair brings back, so the files decide.
 void PromiseModel::mend(const TrackedPartition& partition, TrackedReplica& replica) {
     ReplicaLog& log = replica.log;
@@ -93,8 +105,14 @@ void PromiseModel::mend(const TrackedPartition& partition, TrackedReplica& repli
         log.batches = std::move(batches);
         log.start_at(start);
     }
+    // A damaged follower can have truncated what no leader has any more.
+    const auto leads_no_further = [&](const auto& other) {
+        return other.first != replica.machine && other.second.leads() &&
+               other.second.log.leader_epoch == log.leader_epoch && other.second.log.end <= log.end;
+    };
     const bool is_known =
-        log.leader_epoch > replica.shortage->epoch || log.end >= replica.shortage->former_end;
+        log.leader_epoch > replica.shortage->epoch || log.end >= replica.shortage->former_end ||
+        (replica.is_damaged() && std::ranges::any_of(partition.replicas, leads_no_further));
     if (is_known && partition.is_complete(log)) replica.shortage.reset();
 }
 

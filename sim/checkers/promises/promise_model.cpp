@@ -178,14 +178,6 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         if (const auto* const e = kind.as<kinds::ZnodeChanged>()) see_znode(e->path);
         return;
     }
-    const auto review_all = [this] {
-        for (auto& [name, partition] : partitions_)
-            review(partition);
-    };
-    // Retention can take a damaged file away. That happens after the event, and has none.
-    World& world = cluster_.world();
-    if (kind.is<kinds::SegmentDeleted>() && !world.disk(node).wounds().empty())
-        world.inspect_at(world.now() + Duration::seconds(1), review_all);
     const bool is_seen = kind.match(
         [&](const kinds::BatchAppended& e) { see_appended(node, e); },
         [&](const kinds::MetadataCommitted&) { see_metadata(node); },
@@ -200,7 +192,10 @@ void PromiseModel::see(NodeId node, const trace::AnyKind& kind) {
         [&](const kinds::Meddled& e) {
             if (e.what == trace::MessagePart::record) make_wild(LossReason::meddling);
         },
-        [&](const kinds::DamageRepaired&) { review_all(); },
+        [&](const kinds::DamageRepaired&) {
+            for (auto& [name, partition] : partitions_)
+                review(partition);
+        },
         [&](const kinds::ClockJumped& e) { clocks_.see(node, e, cluster_.world().now()); });
     if (!is_seen) see_replica(node, kind);
 }

@@ -123,6 +123,7 @@ private:
     // These are in model_gate.cpp.
     void make_wild(LossReason reason);
     void review(TrackedPartition& partition);
+    void review_until_whole(const TopicPartition& name);
     void mend(const TrackedPartition& partition, TrackedReplica& replica);
     void harm_voter(NodeId node, LossReason reason);
     void review_quorum(NodeId node);

@@ -97,7 +97,7 @@ public:
     struct Removal {
         std::int32_t state_epoch = 0;
         WallTime time;
-        Offset offset;  // of its tombstone
+        Offset offset;  // Its tombstone is here.
     };
 
     struct State {
