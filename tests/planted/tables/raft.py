@@ -92,8 +92,8 @@ MUTANTS = {
         "    state_.snapshot_fetch.reset();"),
     "the only voter sends unsynced records": (
         "core/raft/machine/leader.cpp",
-        "const Offset end = is_alone ? state_.synced_end : state_.log_end;",
-        "const Offset end = is_alone ? state_.log_end : state_.log_end;"),
+        "state_.is_voter()) return state_.synced_end;",
+        "state_.is_voter()) return state_.log_end;"),
     "a follower grants pre-votes while it fetches from a leader": (
         "core/raft/machine/votes.cpp",
         "return (!state_.has_fetched || state_.is_leader_gone) && is_up_to_date(request);",

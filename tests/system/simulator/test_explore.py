@@ -197,7 +197,7 @@ def test_what_is_requested_but_never_happens_is_reported(terminal, scenario):
     append(scenario, "chaos on event torn-tail chance 50% pause node")
     report = terminal("sim explore scenarios --seeds 2", code=4)
     assert "'random pause' had no effect" in report
-    assert "'chaos on event torn-tail … pause … on servers' never struck; use more --seeds" in report
+    assert "'chaos on event torn-tail … pause … on servers' never struck; see why faults were skipped" in report
 
 
 def test_a_fault_without_effect_is_not_the_shape_of_a_failure(terminal, tmp_path):
